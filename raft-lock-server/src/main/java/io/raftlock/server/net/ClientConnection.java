@@ -42,6 +42,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     /** Set by the first frame, before any request is routed. */
     private volatile Caller caller = new Caller("", "", "", "");
 
+    private volatile int version = ProtocolLimits.VERSION;
     private volatile @Nullable ChannelHandlerContext context;
     private @Nullable Outbox outbox;
     private @Nullable Future<?> helloTimer;
@@ -63,6 +64,16 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     Caller caller() {
         return caller;
+    }
+
+    /** The version of the protocol that both sides have agreed on. */
+    int version() {
+        return version;
+    }
+
+    /** How many requests were read and not answered yet, including one that is being routed. */
+    int unanswered() {
+        return unanswered.get();
     }
 
     /** Adds a frame, which goes out with the next flush. */
@@ -220,8 +231,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
         }
         greeted = true;
         stopHelloTimer();
-        int version = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
-        if (ProtocolLimits.VERSION <= version && hello.minVersion() <= version) {
+        int common = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
+        if (ProtocolLimits.VERSION <= common && hello.minVersion() <= common) {
+            version = common;
             caller =
                     Caller.of(
                             String.valueOf(ctx.channel().remoteAddress()),
