@@ -21,6 +21,9 @@ data-dir: ../data/node1/store
 # Health and metrics over HTTP: curl 127.0.0.1:7501/health, and /metrics for Prometheus.
 admin-address: 127.0.0.1:7501
 
+# Locks over HTTP, and the console for a browser: http://127.0.0.1:7601/
+api-address: 127.0.0.1:7601
+
 # All nodes, with the addresses at which the others and the clients reach them. The same list on
 # every node. It counts for the first start only: "raft-lock members" changes a running cluster.
 members:

@@ -14,6 +14,7 @@ record ConfigFile(
         @Nullable String raftAddress,
         @Nullable String clientAddress,
         @Nullable String adminAddress,
+        @Nullable String apiAddress,
         @Nullable String adminSecret,
         @Nullable List<@Nullable MemberEntry> members,
         @Nullable SessionEntry session,

@@ -48,6 +48,7 @@ public final class ConfigOptions {
                 value("raft-address"),
                 value("client-address"),
                 value("admin-address"),
+                value("api-address"),
                 value("admin-secret"),
                 members(),
                 new SessionEntry(value("session.min-ttl"), value("session.max-ttl")),

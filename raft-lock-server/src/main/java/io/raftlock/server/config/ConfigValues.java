@@ -61,8 +61,8 @@ final class ConfigValues {
                 dataDir,
                 optional("raft-address", found.raftAddress(), HostPort::parse, self.raft()),
                 optional("client-address", found.clientAddress(), HostPort::parse, self.client()),
-                Optional.ofNullable(found.adminAddress())
-                        .map(address -> convert("admin-address", address, HostPort::parse)),
+                address("admin-address", found.adminAddress()),
+                address("api-address", found.apiAddress()),
                 adminSecret(found),
                 members,
                 sessionTtls(found.session()),
@@ -70,6 +70,10 @@ final class ConfigValues {
                 snapshots(found.snapshot()),
                 tls(found.tls(), folder),
                 insecure(found));
+    }
+
+    private Optional<HostPort> address(String key, @Nullable String found) {
+        return Optional.ofNullable(found).map(text -> convert(key, text, HostPort::parse));
     }
 
     /** Returns whether it is meant that others reach the node without TLS. */

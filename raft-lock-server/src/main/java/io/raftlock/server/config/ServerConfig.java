@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param raftAddress where this node listens to the other members
  * @param clientAddress where this node listens to clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
+ * @param apiAddress where this node serves the HTTP API and the console, if at all
  * @param adminSecret without which nobody can change the cluster or read a backup
  * @param tls on all ports, if at all
  * @param insecure whether it is meant that others can reach this node without TLS
@@ -36,6 +37,7 @@ public record ServerConfig(
         HostPort raftAddress,
         HostPort clientAddress,
         Optional<HostPort> adminAddress,
+        Optional<HostPort> apiAddress,
         Optional<AdminSecret> adminSecret,
         List<Member> members,
         SessionTtls session,
@@ -71,15 +73,42 @@ public record ServerConfig(
                     "found %s, which is the raft address too: give each its own port"
                             .formatted(clientAddress));
         }
-        if (adminAddress
-                .filter(address -> address.equals(raftAddress) || address.equals(clientAddress))
-                .isPresent()) {
-            throw new ConfigException(
-                    "admin-address",
-                    "found %s, which is an address of this node already: give it its own port"
-                            .formatted(adminAddress.get()));
-        }
+        Set<HostPort> taken = new HashSet<>(List.of(raftAddress, clientAddress));
+        adminAddress.ifPresent(address -> requireOwnPort("admin-address", address, taken));
+        apiAddress.ifPresent(address -> requireOwnPort("api-address", address, taken));
         dataDir = dataDir.toAbsolutePath().normalize();
+    }
+
+    /** Makes the configuration of a node without the HTTP API. */
+    public ServerConfig(
+            String nodeId,
+            String cluster,
+            Path dataDir,
+            HostPort raftAddress,
+            HostPort clientAddress,
+            Optional<HostPort> adminAddress,
+            Optional<AdminSecret> adminSecret,
+            List<Member> members,
+            SessionTtls session,
+            Limits limits,
+            Snapshots snapshot,
+            Optional<Tls> tls,
+            boolean insecure) {
+        this(
+                nodeId,
+                cluster,
+                dataDir,
+                raftAddress,
+                clientAddress,
+                adminAddress,
+                Optional.empty(),
+                adminSecret,
+                members,
+                session,
+                limits,
+                snapshot,
+                tls,
+                insecure);
     }
 
     /** A node of the cluster, with its addresses for other nodes and for clients. */
@@ -207,7 +236,11 @@ public record ServerConfig(
      */
     public Optional<String> exposure() {
         boolean isReached =
-                Stream.of(Optional.of(raftAddress), Optional.of(clientAddress), adminAddress)
+                Stream.of(
+                                Optional.of(raftAddress),
+                                Optional.of(clientAddress),
+                                adminAddress,
+                                apiAddress)
                         .flatMap(Optional::stream)
                         .anyMatch(address -> !address.isLoopback());
         if (insecure || !isReached) {
@@ -256,6 +289,15 @@ public record ServerConfig(
             }
             requireOwnAddress(key + ".raft", member.raft(), addresses);
             requireOwnAddress(key + ".client", member.client(), addresses);
+        }
+    }
+
+    private static void requireOwnPort(String key, HostPort address, Set<HostPort> taken) {
+        if (!taken.add(address)) {
+            throw new ConfigException(
+                    key,
+                    "found %s, which is an address of this node already: give it its own port"
+                            .formatted(address));
         }
     }
 
