@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -31,7 +32,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private static final long HELLO_SECONDS = 10;
 
     /** In which a client that lost its session opens another, if it needs one. */
-    private static final long REOPEN_TIMEOUT_SECONDS = 2;
+    private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
     private record Attachment(SessionId session, SessionLine line) {}
 
@@ -71,9 +72,24 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
         return version;
     }
 
-    /** How many requests were read and not answered yet, including one that is being routed. */
-    int unanswered() {
-        return unanswered.get();
+    /** Runs the task on the event loop, unless the node stops before. */
+    void schedule(Runnable task, long delayMillis) {
+        ChannelHandlerContext open = context;
+        if (open == null) {
+            return;
+        }
+        try {
+            Future<?> unused = open.executor().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException stopped) {
+            // All connections have been closed.
+        }
+    }
+
+    void close() {
+        ChannelHandlerContext open = context;
+        if (open != null) {
+            open.close();
+        }
     }
 
     /** Adds a frame, which goes out with the next flush. */
@@ -141,18 +157,14 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
      * the push that tells of the end is never acknowledged.
      */
     void sessionExpired(SessionId session) {
-        ChannelHandlerContext open = context;
-        if (open != null && speaksFor(session)) {
-            Future<?> unused =
-                    open.executor()
-                            .schedule(
-                                    () -> {
-                                        if (speaksFor(session)) {
-                                            open.close();
-                                        }
-                                    },
-                                    REOPEN_TIMEOUT_SECONDS,
-                                    TimeUnit.SECONDS);
+        if (speaksFor(session)) {
+            schedule(
+                    () -> {
+                        if (speaksFor(session)) {
+                            close();
+                        }
+                    },
+                    REOPEN_TIMEOUT_MILLIS);
         }
     }
 
