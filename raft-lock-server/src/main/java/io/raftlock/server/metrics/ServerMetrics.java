@@ -8,6 +8,12 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.raftlock.protocol.EndReason;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
@@ -19,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -26,10 +34,19 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node. Counted on the apply thread, read by any thread. */
 public final class ServerMetrics implements AutoCloseable {
+    private static final String VERSION =
+            Objects.requireNonNullElse(
+                    ServerMetrics.class.getPackage().getImplementationVersion(), "unknown");
+
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<Outcome.Kind, Counter> outcomes = new EnumMap<>(Outcome.Kind.class);
     private final Map<Notice.Kind, Counter> notices = new EnumMap<>(Notice.Kind.class);
+    private final Map<EndReason, Counter> endedSessions = new EnumMap<>(EndReason.class);
+    private final Map<EndReason, Counter> lostHolds = new EnumMap<>(EndReason.class);
+    private final Histogram acquires = new Histogram();
+    private final Histogram holds = new Histogram();
+    private final ReplicatedLog log;
 
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final LongSupplier acceptedConnections;
@@ -50,6 +67,7 @@ public final class ServerMetrics implements AutoCloseable {
             IntSupplier openConnections,
             LongSupplier acceptedConnections,
             LongSupplier refusedBusy) {
+        this.log = log;
         this.acceptedConnections = acceptedConnections;
         this.refusedBusy = refusedBusy;
         for (Outcome.Kind kind : Outcome.Kind.values()) {
@@ -66,6 +84,15 @@ public final class ServerMetrics implements AutoCloseable {
                             kind.name()));
         }
         gauge("raftlock.leading", "1 while this node leads", log, node -> isLeading(node));
+        gauge(
+                "raftlock.has.leader",
+                "1 while this node leads or follows a leader",
+                log,
+                node -> node.leadership().leaderId().isEmpty() ? 0 : 1);
+        Gauge.builder("raftlock.version", () -> 1)
+                .description("Always 1; the label has the version")
+                .tag("version", VERSION)
+                .register(registry);
         gauge("raftlock.term", "Current term", log, node -> node.leadership().term());
         state("raftlock.applied.index", "Last log index applied", log, s -> s.appliedIndex());
         state("raftlock.sessions", "Open sessions", log, s -> s.sessionCount());
@@ -85,9 +112,118 @@ public final class ServerMetrics implements AutoCloseable {
                 "raftlock.refused.busy",
                 "Requests refused with BUSY since the start",
                 metrics -> metrics.refusedBusy.getAsLong());
+        registerLocks();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
+    }
+
+    private void registerLocks() {
+        histogram(
+                "raftlock_acquire_seconds",
+                "From the arrival of an acquire to its grant, on the leader",
+                acquires);
+        histogram(
+                "raftlock_hold_seconds",
+                "From a grant to the end of its hold, on the leader",
+                holds);
+        for (EndReason reason : EndReason.values()) {
+            String label = reason.name().replace("SESSION_", "");
+            if (reason != EndReason.MAX_HOLD_REACHED) {
+                endedSessions.put(
+                        reason,
+                        counter(
+                                "raftlock.sessions.ended",
+                                "Sessions that ended while this node led",
+                                "reason",
+                                label));
+            }
+            if (label.equals(reason.name())) {
+                lostHolds.put(
+                        reason,
+                        counter(
+                                "raftlock.holds.lost",
+                                "Holds taken from living sessions while this node led",
+                                "reason",
+                                label));
+            }
+        }
+    }
+
+    /** Adds the metrics of the Raft group. */
+    public void watch(GroupMetrics group) {
+        histogram("raftlock_log_sync_seconds", "A write to the log, with its sync", group.syncs());
+        histogram(
+                "raftlock_commit_seconds",
+                "From the proposal of an entry to its commit, on the leader",
+                group.commits());
+        gauge(
+                "raftlock.snapshot.age.seconds",
+                "Age of this node's snapshot, NaN without one",
+                group,
+                GroupMetrics::snapshotAgeSeconds);
+        sinceStart(
+                "raftlock.snapshots.failed",
+                "Snapshots that could not be written",
+                metrics -> (double) group.failedSnapshots());
+        sinceStart(
+                "raftlock.elections",
+                "Terms in which this node has known a leader",
+                metrics -> (double) group.elections());
+        collect(() -> reachable(group.peers()));
+    }
+
+    /** Starts to sample the metrics for the console, until the result is closed. */
+    public ActivityRecorder recordActivity(GroupMetrics group) {
+        return new ActivityRecorder(
+                VERSION,
+                group,
+                new History(acquires, holds, group),
+                () -> log.read(ServerMetrics::counts),
+                this::totals);
+    }
+
+    private static Activity.Counts counts(LockStateMachine state) {
+        return new Activity.Counts(state.sessionCount(), state.holdCount(), state.waiterCount());
+    }
+
+    private History.Totals totals() {
+        return new History.Totals(
+                count(outcomes.get(Outcome.Kind.GRANTED))
+                        + count(notices.get(Notice.Kind.WAITER_GRANTED)),
+                count(outcomes.get(Outcome.Kind.QUEUED)),
+                count(outcomes.get(Outcome.Kind.REFUSED)));
+    }
+
+    private static double count(@Nullable Counter counter) {
+        return counter == null ? 0 : counter.count();
+    }
+
+    private static GaugeSnapshot reachable(Map<String, Boolean> peers) {
+        GaugeSnapshot.Builder gauge =
+                GaugeSnapshot.builder()
+                        .name("raftlock_peer_reachable")
+                        .help("1 if that voter answers, on the leader");
+        peers.forEach(
+                (id, answers) ->
+                        gauge.dataPoint(
+                                new GaugeDataPointSnapshot(
+                                        answers ? 1 : 0, Labels.of("peer", id), null)));
+        return gauge.build();
+    }
+
+    private void histogram(String name, String help, Histogram histogram) {
+        collect(
+                () ->
+                        HistogramSnapshot.builder()
+                                .name(name)
+                                .help(help)
+                                .dataPoint(histogram.snapshot())
+                                .build());
+    }
+
+    private void collect(Collector collector) {
+        registry.getPrometheusRegistry().register(collector);
     }
 
     /**
@@ -128,7 +264,27 @@ public final class ServerMetrics implements AutoCloseable {
     /** Counts the outcomes and notices of an entry. */
     public void applied(Applied applied) {
         applied.outcomes().forEach(outcome -> increment(outcomes.get(outcome.kind())));
-        applied.notices().forEach(notice -> increment(notices.get(notice.kind())));
+        applied.notices().forEach(this::noticed);
+    }
+
+    /** Only the leader counts ends, so that a node which replays its log raises no alert. */
+    private void noticed(Notice notice) {
+        increment(notices.get(notice.kind()));
+        if (notice instanceof Notice.SessionEnded ended && log.isLeading()) {
+            increment(endedSessions.get(ended.reason()));
+        } else if (notice instanceof Notice.HoldEnded ended && log.isLeading()) {
+            increment(lostHolds.get(ended.reason()));
+        }
+    }
+
+    /** Counts the time from the arrival of an acquire to its grant. For any thread. */
+    public void acquired(long nanos) {
+        acquires.record(nanos);
+    }
+
+    /** Counts the time from a grant to the end of its hold. For any thread. */
+    public void held(long millis) {
+        holds.record(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     private static void increment(@Nullable Counter counter) {

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 
+import io.raftlock.server.metrics.Histogram;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.storage.CheckedLog;
 import io.raftlock.server.raft.storage.DataDirectory;
@@ -24,9 +25,11 @@ import java.nio.file.Path;
 public final class CheckedStorage extends DefaultJRaftServiceFactory {
     private final DataDirectory data;
     private final Failures failures;
+    private final Histogram syncs;
     private volatile @Nullable CheckedLog log;
 
-    public CheckedStorage(DataDirectory data, Failures failures) {
+    public CheckedStorage(DataDirectory data, Failures failures, Histogram syncs) {
+        this.syncs = syncs;
         this.data = data;
         this.failures = failures;
     }
@@ -39,7 +42,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        CheckedLog checked = new CheckedLog(Path.of(uri), failures);
+        CheckedLog checked = new CheckedLog(Path.of(uri), failures, syncs);
         log = checked;
         return checked;
     }

@@ -19,6 +19,7 @@ import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.LogListener;
+import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DiskFault;
@@ -54,6 +55,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     private final LeaderHint leaderHint;
     private final Failures failures;
     private final Snapshots snapshots;
+    private final GroupMetrics metrics;
 
     /**
      * What the adapter needs for snapshots.
@@ -74,14 +76,15 @@ final class ApplyAdapter extends StateMachineAdapter {
             ReplicatedState state,
             Proposer proposer,
             LogListeners listeners,
-            LeaderHint leaderHint,
+            GroupLeadership leadership,
             Failures failures,
             Snapshots snapshots) {
         this.newestFormat = newestFormat;
         this.state = state;
         this.proposer = proposer;
         this.listeners = listeners;
-        this.leaderHint = leaderHint;
+        this.leaderHint = leadership.hint();
+        this.metrics = leadership.metrics();
         this.failures = failures;
         this.snapshots = snapshots;
     }
@@ -111,6 +114,7 @@ final class ApplyAdapter extends StateMachineAdapter {
         long index = entries.getIndex();
         try {
             if (entries.done() instanceof PendingEntry pending) {
+                metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());
                 listeners.show(entries);
                 pending.applied(applied.outcomes());
@@ -145,6 +149,7 @@ final class ApplyAdapter extends StateMachineAdapter {
         // The listener first: it sets the cluster clock, which stamps the first entry.
         listeners.tell(listener -> listener.leaderStarted(term, now));
         leaderHint.selfLeads(term);
+        metrics.leaderKnown(term);
         proposer.leaderStarted(term);
         listeners.tell(LogListener::leaderReady);
     }
@@ -160,6 +165,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
         leaderHint.leads(context.getLeaderId(), context.getTerm());
+        metrics.leaderKnown(context.getTerm());
         String leader = leaderHint.now().leaderId();
         if (!leader.isEmpty()) {
             listeners.tell(listener -> listener.leaderHeard(leader));
@@ -182,11 +188,11 @@ final class ApplyAdapter extends StateMachineAdapter {
             snapshots.writer().execute(() -> done.run(save(now, writer)));
         } catch (Throwable failure) {
             LOG.error("No snapshot could be taken", failure);
-            done.run(new Status(SNAPSHOT_FAILED, String.valueOf(failure.getMessage())));
+            done.run(failed(failure));
         }
     }
 
-    private static Status save(Snapshot snapshot, SnapshotWriter writer) {
+    private Status save(Snapshot snapshot, SnapshotWriter writer) {
         try {
             SnapshotFile.write(snapshot, Path.of(writer.getPath(), SnapshotFile.NAME));
             if (!writer.addFile(SnapshotFile.NAME)) {
@@ -197,16 +203,22 @@ final class ApplyAdapter extends StateMachineAdapter {
                     snapshot.appliedIndex(),
                     snapshot.sessions().size(),
                     snapshot.locks().size());
+            metrics.snapshotTaken();
             return Status.OK();
         } catch (IOException | UncheckedIOException failure) {
             LOG.error(
                     "A snapshot could not be written ({}): the node continues, and retries later",
                     DiskFault.reason(Path.of(writer.getPath()), failure));
-            return new Status(SNAPSHOT_FAILED, String.valueOf(failure.getMessage()));
+            return failed(failure);
         } catch (Throwable failure) {
             LOG.error("A snapshot could not be written", failure);
-            return new Status(SNAPSHOT_FAILED, String.valueOf(failure.getMessage()));
+            return failed(failure);
         }
+    }
+
+    private Status failed(Throwable failure) {
+        metrics.snapshotFailed();
+        return new Status(SNAPSHOT_FAILED, String.valueOf(failure.getMessage()));
     }
 
     @Override
@@ -228,6 +240,7 @@ final class ApplyAdapter extends StateMachineAdapter {
                     .loaded()
                     .accept(new LogId(end.getLastIncludedIndex(), end.getLastIncludedTerm()));
             snapshots.trigger().reset();
+            metrics.snapshotLoaded(file.toFile().lastModified());
             LOG.info("Snapshot loaded at entry {}", snapshot.appliedIndex());
             return true;
         } catch (FutureFormatException future) {

@@ -12,7 +12,6 @@ import io.raftlock.server.raft.membership.MembershipChanger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,8 +23,6 @@ record ChangedGroup(
         Supplier<Node> running)
         implements MembershipChanger.Group {
     private static final Logger LOG = LoggerFactory.getLogger(ChangedGroup.class);
-
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     @Override
     public long leaderTerm() {
@@ -54,7 +51,7 @@ record ChangedGroup(
 
     @Override
     public void transferLeadership() {
-        if (!leadership.transfer(Polling.deadlineIn(TRANSFER_TIMEOUT))) {
+        if (!leadership.transfer(Polling.deadlineIn(LeadershipTransfer.TIMEOUT))) {
             LOG.warn("No other member has taken leadership yet");
         }
     }

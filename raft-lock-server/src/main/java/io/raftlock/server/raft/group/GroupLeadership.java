@@ -3,18 +3,28 @@ package io.raftlock.server.raft.group;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.GroupSettings;
+import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,6 +45,9 @@ final class GroupLeadership {
     private final Supplier<@Nullable Node> node;
     private final Executor callbacks;
     private final LeadershipTransfer transfer;
+    private final Function<Endpoint, String> memberAt;
+    private final GroupMetrics metrics;
+    private final AtomicBoolean isTransferRequested = new AtomicBoolean();
 
     /**
      * @param node returns this node's engine, or null before it starts
@@ -53,6 +66,37 @@ final class GroupLeadership {
         this.node = node;
         this.callbacks = callbacks;
         this.transfer = new LeadershipTransfer(this::isLedByAnother);
+        this.memberAt = memberAt;
+        PeerWatch watch = new PeerWatch(this::peers, callbacks);
+        metrics =
+                new GroupMetrics(() -> isLeading() ? watch.peers() : Collections.emptySortedMap());
+    }
+
+    GroupMetrics metrics() {
+        return metrics;
+    }
+
+    /** Returns whether each other voter answers this leader, by id. May block. */
+    private SortedMap<String, Boolean> peers() {
+        SortedMap<String, Boolean> peers = new TreeMap<>();
+        Node running = node.get();
+        if (running != null) {
+            List<PeerId> alive = LeadershipTransfer.alive(running);
+            if (!alive.isEmpty()) {
+                voters(running).forEach((id, peer) -> peers.put(id, alive.contains(peer)));
+                peers.remove(nodeId);
+            }
+        }
+        return peers;
+    }
+
+    private SortedMap<String, PeerId> voters(Node running) {
+        SortedMap<String, PeerId> voters = new TreeMap<>();
+        for (PeerId peer : NodeInternals.voters(running)) {
+            String id = memberAt.apply(peer.getEndpoint());
+            voters.put(id.isEmpty() ? peer.getEndpoint().toString() : id, peer);
+        }
+        return voters;
     }
 
     LeaderHint hint() {
@@ -123,6 +167,66 @@ final class GroupLeadership {
     boolean transfer(BooleanSupplier deadlinePassed) {
         Node running = node.get();
         return running == null || transfer.transfer(running, deadlinePassed);
+    }
+
+    /** See {@link RaftGroup#transferLeadership(String, Consumer)}. */
+    void requestTransfer(String memberId, Consumer<Optional<String>> done) {
+        if (!isTransferRequested.compareAndSet(false, true)) {
+            done.accept(
+                    Optional.of("another leadership transfer is under way: wait until it ends"));
+            return;
+        }
+        Thread thread = new Thread(() -> done.accept(transferOnRequest(memberId)), "raft-transfer");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Optional<String> transferOnRequest(String memberId) {
+        try {
+            Node running = node.get();
+            if (running == null || !isLeading()) {
+                return Optional.of(nodeId + " does not lead: try again");
+            }
+            if (memberId.equals(nodeId)) {
+                return Optional.empty();
+            }
+            return memberId.isEmpty() ? transferToBest(running) : transferTo(memberId, running);
+        } finally {
+            isTransferRequested.set(false);
+        }
+    }
+
+    private Optional<String> transferToBest(Node running) {
+        if (voters(running).size() == 1) {
+            return Optional.of(nodeId + " is the only voter: add a member that can take over");
+        }
+        return transfer.transfer(running, Polling.deadlineIn(LeadershipTransfer.TIMEOUT))
+                ? Optional.empty()
+                : Optional.of(
+                        "no other member took over in time: check their status, and try again");
+    }
+
+    private Optional<String> transferTo(String memberId, Node running) {
+        SortedMap<String, PeerId> voters = voters(running);
+        PeerId successor = voters.get(memberId);
+        if (successor == null) {
+            return Optional.of(
+                    "found no voter %s, expected one of %s"
+                            .formatted(
+                                    PrintableText.quoted(memberId),
+                                    String.join(", ", voters.keySet())));
+        }
+        if (!LeadershipTransfer.alive(running).contains(successor)) {
+            return Optional.of(
+                    memberId + " does not answer the leader: start it, or name another member");
+        }
+        boolean isTaken =
+                transfer.transferTo(
+                        successor, running, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
+        return isTaken && hint.now().leaderId().equals(memberId)
+                ? Optional.empty()
+                : Optional.of(
+                        memberId + " did not take over in time: check its status, and try again");
     }
 
     /** As {@link #transfer}, for a node that is about to stop. */

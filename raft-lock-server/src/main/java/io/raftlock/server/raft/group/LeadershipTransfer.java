@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
+    /** For the transfers of a node that goes on running. */
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
+
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(1);
 
     /** Longer than the interval of heartbeats, which carry the commit index of an idle group. */
@@ -102,7 +105,7 @@ final class LeadershipTransfer {
     }
 
     /** Returns the voters that have answered lately, this node included. */
-    private static List<PeerId> alive(Node node) {
+    static List<PeerId> alive(Node node) {
         try {
             return node.listAlivePeers();
         } catch (IllegalStateException leadsNoMore) {
@@ -110,7 +113,8 @@ final class LeadershipTransfer {
         }
     }
 
-    private boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
+    /** Returns true once another member leads, which need not be the candidate. */
+    boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
         Status asked = node.transferLeadershipTo(candidate);
         if (!asked.isOk()) {
             LOG.warn("Leadership cannot be transferred: {}", asked.getErrorMsg());

@@ -25,6 +25,7 @@ final class PendingEntry implements Closure {
     private final List<Proposal> proposals;
     private final ExecutorService refusals;
     private final Consumer<PendingEntry> settled;
+    private final long proposedNanos = System.nanoTime();
     private final AtomicBoolean isSettled = new AtomicBoolean();
 
     /**
@@ -50,6 +51,10 @@ final class PendingEntry implements Closure {
 
     Entry entry() {
         return entry;
+    }
+
+    long proposedNanos() {
+        return proposedNanos;
     }
 
     int size() {

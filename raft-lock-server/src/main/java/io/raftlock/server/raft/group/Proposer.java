@@ -319,7 +319,7 @@ final class Proposer {
         Entry entry = new Entry(stamp(term), batch.stream().map(Proposal::command).toList());
         PendingEntry pending = new PendingEntry(term, entry, batch, refusals, this::settled);
         inFlight.add(pending);
-        pacing.appended(System.nanoTime());
+        pacing.appended(pending.proposedNanos());
         entriesInFlight.incrementAndGet();
         try {
             byte[] bytes =

@@ -16,6 +16,7 @@ import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.FatalHandler;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
@@ -60,8 +62,6 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Short, since an engine that failed to start seldom shuts down properly. */
     private static final Duration FAILED_START_TIMEOUT = Duration.ofMillis(500);
-
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final GroupSettings settings;
     private final Failures failures;
@@ -150,7 +150,7 @@ public final class RaftGroup implements ReplicatedLog {
             server = listening;
             DataDirectory directory = member.join(listening, () -> isStopped);
             proposer.start(stampMillis);
-            CheckedStorage storage = new CheckedStorage(directory, failures);
+            CheckedStorage storage = new CheckedStorage(directory, failures, metrics().syncs());
             Node started = NodeInternals.create(settings.cluster(), member.self());
             node = started;
             init(
@@ -189,7 +189,7 @@ public final class RaftGroup implements ReplicatedLog {
                 state,
                 proposer,
                 new LogListeners(List.of(listener, members), observers, failures),
-                leadership.hint(),
+                leadership,
                 failures,
                 new ApplyAdapter.Snapshots(
                         new SnapshotTrigger(settings.tuning().snapshotMargin()),
@@ -217,7 +217,7 @@ public final class RaftGroup implements ReplicatedLog {
                         settings.storage().lowBytes(),
                         () -> overdue(storage.indexBeingWritten()),
                         this::isLeading,
-                        () -> transferLeadership(Polling.deadlineIn(TRANSFER_TIMEOUT)));
+                        () -> transferLeadership(Polling.deadlineIn(LeadershipTransfer.TIMEOUT)));
         diskWatch = watch;
         watch.start();
     }
@@ -359,6 +359,18 @@ public final class RaftGroup implements ReplicatedLog {
         return leadership.transfer(deadlinePassed);
     }
 
+    /**
+     * Starts to transfer leadership, and returns at once.
+     *
+     * @param memberId the voter that is to lead, which may be this node; empty for the best other
+     *     one
+     * @param done called once, by any thread: with nothing when that member leads, else with a
+     *     sentence that says why it does not
+     */
+    public void transferLeadership(String memberId, Consumer<Optional<String>> done) {
+        leadership.requestTransfer(memberId, done);
+    }
+
     // -- members
 
     /** Starts a change of the membership, if this node leads and the change is possible. */
@@ -392,6 +404,10 @@ public final class RaftGroup implements ReplicatedLog {
     @Override
     public <T> T read(Function<LockStateMachine, T> reader) {
         return state.read(reader);
+    }
+
+    public GroupMetrics metrics() {
+        return leadership.metrics();
     }
 
     /** Returns the free space of the log's disk, as last seen. */

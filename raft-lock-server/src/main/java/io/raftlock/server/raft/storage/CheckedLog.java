@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
+import io.raftlock.server.metrics.Histogram;
 import io.raftlock.server.raft.Failures;
 
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class CheckedLog implements LogStorage {
 
     private final Path directory;
     private final Failures failures;
+    private final Histogram syncs;
     private final WalRoom room;
     private final RecentEntries recent = new RecentEntries();
 
@@ -46,7 +48,9 @@ public final class CheckedLog implements LogStorage {
 
     private volatile long indexBeingWritten;
 
-    public CheckedLog(Path directory, Failures failures) {
+    /** Makes a log that counts in {@code syncs} how long each append takes. */
+    public CheckedLog(Path directory, Failures failures, Histogram syncs) {
+        this.syncs = syncs;
         this.directory = directory;
         this.failures = failures;
         this.room = new WalRoom(directory);
@@ -197,7 +201,9 @@ public final class CheckedLog implements LogStorage {
                         entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION);
                 room.count(content.length);
             }
+            long startNanos = System.nanoTime();
             log().write(batch);
+            syncs.record(System.nanoTime() - startNanos);
         }
     }
 

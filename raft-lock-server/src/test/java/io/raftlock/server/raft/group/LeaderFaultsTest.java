@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -94,6 +95,38 @@ class LeaderFaultsTest {
             assertThat(group.perform(TestGroup.acquire(session, 1, "a")))
                     .isInstanceOf(Outcome.Granted.class);
         }
+    }
+
+    @Test
+    void leadershipGoesToTheNamedMemberIfItVotesAndAnswers() throws Exception {
+        try (TestGroup group = TestGroup.started(root, 3)) {
+            group.openSession();
+            group.awaitEqualStates();
+            String first = group.leaderId();
+            String named = group.follower();
+            assertThat(transfer(group.nodes.get(named), first))
+                    .contains(named + " does not lead: try again");
+            assertThat(transfer(group.leader(), "n9"))
+                    .contains("found no voter \"n9\", expected one of n1, n2, n3");
+            assertThat(transfer(group.leader(), first)).isEmpty();
+            assertThat(group.leaderId()).isEqualTo(first);
+
+            assertThat(transfer(group.leader(), named)).isEmpty();
+            assertThat(group.leaderId()).isEqualTo(named);
+
+            assertThat(transfer(group.leader(), "")).isEmpty();
+            assertThat(group.leaderId()).isNotEqualTo(named);
+
+            group.halt(named);
+            assertThat(transfer(group.leader(), named).orElseThrow()).startsWith(named);
+            assertThat(group.perform(new Command.Stamp())).isEqualTo(new Outcome.Done());
+        }
+    }
+
+    private static Optional<String> transfer(RaftGroup from, String to) {
+        CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+        from.transferLeadership(to, refusal::complete);
+        return refusal.join();
     }
 
     // -- tokens

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 
+import io.raftlock.server.metrics.Histogram;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.group.StoredFiles;
 
@@ -38,7 +39,7 @@ class CheckedLogTest {
 
     @BeforeEach
     void open() {
-        log = StoredFiles.open(new CheckedLog(directory(), failures));
+        log = StoredFiles.open(new CheckedLog(directory(), failures, new Histogram()));
     }
 
     @AfterEach
@@ -177,7 +178,7 @@ class CheckedLogTest {
         earlier.shutdown();
 
         ConfigurationManager found = new ConfigurationManager();
-        log = new CheckedLog(directory(), failures);
+        log = new CheckedLog(directory(), failures, new Histogram());
         LogStorageOptions options = new LogStorageOptions();
         options.setGroupId("stored-files");
         options.setConfigurationManager(found);
@@ -209,7 +210,7 @@ class CheckedLogTest {
         close();
         Path table = StoredFiles.find(directory(), ".sst");
         StoredFiles.flipBit(table, 10);
-        assertThat(isOpened(new CheckedLog(directory(), failures))).isFalse();
+        assertThat(isOpened(new CheckedLog(directory(), failures, new Histogram()))).isFalse();
         assertThat(failures.startFailed().what()).contains("is damaged", "Rebuild a node");
         StoredFiles.flipBit(table, 10);
         open();
@@ -220,7 +221,7 @@ class CheckedLogTest {
     void aLogOnAFullDiskIsNotReportedAsDamaged() throws IOException {
         close();
         Path full = Path.of("/proc/self");
-        CheckedLog nowhere = new CheckedLog(full.resolve("log"), failures);
+        CheckedLog nowhere = new CheckedLog(full.resolve("log"), failures, new Histogram());
         assertThat(isOpened(nowhere)).isFalse();
         assertThat(failures.startFailed().what())
                 .contains("cannot be opened", "the disk is full", "0 MiB free", "make room")

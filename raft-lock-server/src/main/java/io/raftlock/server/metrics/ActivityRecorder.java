@@ -1,0 +1,59 @@
+package io.raftlock.server.metrics;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Samples the metrics on a thread of its own. Any thread may read the samples, and never waits for
+ * the engine.
+ */
+public final class ActivityRecorder implements AutoCloseable {
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    task -> {
+                        Thread sampler = new Thread(task, "activity");
+                        sampler.setDaemon(true);
+                        return sampler;
+                    });
+    private final String version;
+    private final History history;
+    private final ScheduledFuture<?> sampling;
+    private volatile SortedMap<String, Boolean> peers = Collections.emptySortedMap();
+
+    ActivityRecorder(
+            String version,
+            GroupMetrics group,
+            History history,
+            Supplier<Activity.Counts> counts,
+            Supplier<History.Totals> totals) {
+        this.version = version;
+        this.history = history;
+        Runnable sample =
+                () -> {
+                    history.sample(
+                            System.currentTimeMillis(),
+                            System.nanoTime(),
+                            counts.get(),
+                            totals.get());
+                    peers = group.peers();
+                };
+        long millis = History.INTERVAL.toMillis();
+        sampling = thread.scheduleWithFixedDelay(sample, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the activity with the samples after that time of day; with all of them for 0. */
+    public Activity after(long timeMillis) {
+        return new Activity(version, System.currentTimeMillis(), peers, history.after(timeMillis));
+    }
+
+    @Override
+    public void close() {
+        sampling.cancel(false);
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,91 @@
+package io.raftlock.server.metrics;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The samples of the last quarter of an hour, so that whoever opens the console sees how the
+ * trouble began. For use by any thread: its methods are synchronized.
+ */
+final class History {
+    static final Duration INTERVAL = Duration.ofSeconds(2);
+    static final int CAPACITY = (int) Duration.ofMinutes(15).dividedBy(INTERVAL);
+
+    /** What {@link Activity.Rates} are the rates of, since the start. */
+    record Totals(double granted, double queued, double refused) {}
+
+    private final Deque<Activity.Sample> samples = new ArrayDeque<>();
+    private final Window acquires;
+    private final Window holds;
+    private final Window commits;
+    private final Window syncs;
+    private @Nullable Totals last;
+    private long lastNanos;
+
+    History(Histogram acquires, Histogram holds, GroupMetrics group) {
+        this.acquires = new Window(acquires);
+        this.holds = new Window(holds);
+        this.commits = new Window(group.commits());
+        this.syncs = new Window(group.syncs());
+    }
+
+    /** Adds a sample. The first has rates of zero, as its totals include the replay of the log. */
+    synchronized void sample(
+            long timeMillis, long nowNanos, Activity.Counts counts, Totals totals) {
+        Totals before = last == null ? totals : last;
+        double seconds = (double) Math.max(1, nowNanos - lastNanos) / 1e9;
+        last = totals;
+        lastNanos = nowNanos;
+        // The time of day may have been set back.
+        samples.removeIf(sample -> sample.timeMillis() >= timeMillis);
+        if (samples.size() == CAPACITY) {
+            samples.removeFirst();
+        }
+        Activity.Rates rates =
+                new Activity.Rates(
+                        (totals.granted() - before.granted()) / seconds,
+                        (totals.queued() - before.queued()) / seconds,
+                        (totals.refused() - before.refused()) / seconds);
+        samples.addLast(
+                new Activity.Sample(
+                        timeMillis,
+                        counts,
+                        rates,
+                        acquires.next(),
+                        holds.next(),
+                        commits.next(),
+                        syncs.next()));
+    }
+
+    synchronized List<Activity.Sample> after(long timeMillis) {
+        return samples.stream().filter(sample -> sample.timeMillis() > timeMillis).toList();
+    }
+
+    /** What a histogram has counted since it was last looked at. */
+    private static final class Window {
+        private final Histogram histogram;
+        private long[] seen;
+
+        Window(Histogram histogram) {
+            this.histogram = histogram;
+            seen = histogram.counts();
+        }
+
+        Activity.@Nullable Latency next() {
+            long[] now = histogram.counts();
+            if (Arrays.equals(now, seen)) {
+                return null;
+            }
+            long[] added = new long[now.length];
+            Arrays.setAll(added, bucket -> now[bucket] - seen[bucket]);
+            seen = now;
+            return new Activity.Latency(
+                    Histogram.quantileSeconds(0.5, added), Histogram.quantileSeconds(0.99, added));
+        }
+    }
+}
