@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class AcquireOptions {
     private static final AcquireOptions DEFAULTS =
-            new AcquireOptions(0, 0, "", null, null, 0, false);
+            new AcquireOptions(0, 0, "", null, null, 0, false, null);
     private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
     private final long minHoldMillis;
@@ -39,6 +39,9 @@ public final class AcquireOptions {
 
     private final boolean isPatient;
 
+    /** Null for that of the client. */
+    private final @Nullable Duration cacheFor;
+
     private AcquireOptions(
             long minHoldMillis,
             long maxHoldMillis,
@@ -46,7 +49,8 @@ public final class AcquireOptions {
             @Nullable Consumer<? super QueuePosition> onProgress,
             @Nullable UnavailablePolicy whenUnavailable,
             long owner,
-            boolean isPatient) {
+            boolean isPatient,
+            @Nullable Duration cacheFor) {
         if (maxHoldMillis != 0 && maxHoldMillis < minHoldMillis) {
             throw new IllegalArgumentException(
                     "maxHold must not be less than minHold, but was %d ms and %d ms"
@@ -59,6 +63,7 @@ public final class AcquireOptions {
         this.whenUnavailable = whenUnavailable;
         this.owner = owner;
         this.isPatient = isPatient;
+        this.cacheFor = cacheFor;
     }
 
     /** Returns the default options: a hold lasts as long as its session, and has no metadata. */
@@ -82,7 +87,8 @@ public final class AcquireOptions {
                 onProgress,
                 whenUnavailable,
                 owner,
-                isPatient);
+                isPatient,
+                cacheFor);
     }
 
     /**
@@ -104,7 +110,8 @@ public final class AcquireOptions {
                 onProgress,
                 whenUnavailable,
                 owner,
-                isPatient);
+                isPatient,
+                cacheFor);
     }
 
     /**
@@ -139,7 +146,8 @@ public final class AcquireOptions {
                 onProgress,
                 whenUnavailable,
                 owner,
-                isPatient);
+                isPatient,
+                cacheFor);
     }
 
     /**
@@ -157,7 +165,8 @@ public final class AcquireOptions {
                 listener,
                 whenUnavailable,
                 owner,
-                isPatient);
+                isPatient,
+                cacheFor);
     }
 
     /**
@@ -169,7 +178,14 @@ public final class AcquireOptions {
     public AcquireOptions whenUnavailable(UnavailablePolicy policy) {
         Objects.requireNonNull(policy, "policy");
         return new AcquireOptions(
-                minHoldMillis, maxHoldMillis, metadata, onProgress, policy, owner, isPatient);
+                minHoldMillis,
+                maxHoldMillis,
+                metadata,
+                onProgress,
+                policy,
+                owner,
+                isPatient,
+                cacheFor);
     }
 
     /**
@@ -193,13 +209,64 @@ public final class AcquireOptions {
                 onProgress,
                 whenUnavailable,
                 number,
-                isPatient);
+                isPatient,
+                cacheFor);
+    }
+
+    /**
+     * Lets the lock stay with this client for that time after its release. Whoever takes it next in
+     * this client has it at once, without a message, and with a greater token. As soon as anybody
+     * else asks for it, it is given back: at once, or when the present hold ends. If this client
+     * dies, others wait for the end of its session, as if it had held the lock. Default: the time
+     * of the client ({@link RaftLockClient.Builder#cacheFor}).
+     *
+     * <p>Has no effect with {@link #maxHold}, {@link #minHold} or {@link #owner(String)}, or on
+     * anything but single locks that have one holder.
+     *
+     * @param time at most ten years; zero to give the lock back with its release
+     * @throws IllegalArgumentException if the time is negative, or more than ten years
+     */
+    public AcquireOptions cacheFor(Duration time) {
+        return new AcquireOptions(
+                minHoldMillis,
+                maxHoldMillis,
+                metadata,
+                onProgress,
+                whenUnavailable,
+                owner,
+                isPatient,
+                requireCacheTime(time));
+    }
+
+    static Duration requireCacheTime(Duration time) {
+        Objects.requireNonNull(time, "time");
+        if (time.isNegative() || time.compareTo(LONGEST_HOLD) > 0) {
+            throw new IllegalArgumentException(
+                    "cacheFor must be from zero to ten years, but was " + Messages.seconds(time));
+        }
+        return time;
+    }
+
+    /** Whether the cluster need not know when such a hold begins and ends. */
+    boolean isCacheable() {
+        return minHoldMillis == 0 && maxHoldMillis == 0 && owner == 0 && !isPatient;
+    }
+
+    long cacheNanos(Duration clientTime) {
+        return (cacheFor == null ? clientTime : cacheFor).toNanos();
     }
 
     /** For acquires of which nobody expects an end: they are neither timed nor warned of. */
     AcquireOptions patient() {
         return new AcquireOptions(
-                minHoldMillis, maxHoldMillis, metadata, onProgress, whenUnavailable, owner, true);
+                minHoldMillis,
+                maxHoldMillis,
+                metadata,
+                onProgress,
+                whenUnavailable,
+                owner,
+                true,
+                cacheFor);
     }
 
     boolean isPatient() {
@@ -248,6 +315,9 @@ public final class AcquireOptions {
         }
         if (maxHoldMillis > 0) {
             set.add("maxHold " + Messages.seconds(Duration.ofMillis(maxHoldMillis)));
+        }
+        if (cacheFor != null) {
+            set.add("cacheFor " + Messages.seconds(cacheFor));
         }
         if (whenUnavailable != null) {
             set.add("whenUnavailable " + whenUnavailable);

@@ -74,6 +74,16 @@ public interface LockGrant extends AutoCloseable {
     CompletionStage<LossReason> lost();
 
     /**
+     * Returns a stage that completes when an operator frees the lock and leaves this holder time to
+     * finish. From then on {@link #remaining} is at most that time, after which the hold is lost
+     * with {@link LossReason#FORCED}. Its value is the operator's reason, or empty if none has
+     * arrived. Dependents run on the client's callback executor.
+     */
+    default CompletionStage<String> releaseRequested() {
+        return new CompletableFuture<String>().minimalCompletionStage();
+    }
+
+    /**
      * Ends this grant, but leaves the lock taken: another program, or this one after a restart, can
      * take it up with {@link RaftLockClient#takeUp}. Not interruptible; the interrupt flag stays
      * set.

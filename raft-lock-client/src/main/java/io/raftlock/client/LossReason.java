@@ -21,7 +21,9 @@ public enum LossReason {
     /** The cluster reports that the hold had already ended when it was to be released. */
     NO_LONGER_HELD,
     /** {@link RaftLockClient#close} was called. */
-    CLIENT_CLOSED;
+    CLIENT_CLOSED,
+    /** An operator has freed the lock; see {@link LockGrant#releaseRequested}. */
+    FORCED;
 
     static LossReason of(EndReason reason) {
         return switch (reason) {

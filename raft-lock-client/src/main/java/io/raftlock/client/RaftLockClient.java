@@ -347,6 +347,7 @@ public final class RaftLockClient implements AutoCloseable {
         List<Address> endpoints = List.of();
         Duration sessionTtl = Duration.ofSeconds(10);
         Duration requestTimeout = Duration.ofSeconds(5);
+        Duration cacheFor = Duration.ZERO;
         String clientName = "";
         @Nullable Executor callbackExecutor;
         UnavailablePolicy whenUnavailable = UnavailablePolicy.WAIT;
@@ -425,6 +426,19 @@ public final class RaftLockClient implements AutoCloseable {
                                 + " AcquireOptions.whenUnavailable");
             }
             whenUnavailable = policy;
+            return this;
+        }
+
+        /**
+         * Lets locks stay with this client for that time after their release, so that it can take
+         * them again without a message. Default: zero, which gives each lock back with its release.
+         *
+         * @param time for all acquires without one of their own; see {@link
+         *     AcquireOptions#cacheFor}
+         * @throws IllegalArgumentException if the time is negative, or more than ten years
+         */
+        public Builder cacheFor(Duration time) {
+            cacheFor = AcquireOptions.requireCacheTime(time);
             return this;
         }
 

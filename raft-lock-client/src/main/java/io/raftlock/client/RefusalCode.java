@@ -26,7 +26,10 @@ public enum RefusalCode {
     DENIED,
     /** The cluster has reached its limit of sessions. */
     TOO_MANY_SESSIONS,
-    /** The cluster has reached its limit of semaphores that were resized. */
+    /**
+     * A limit of the cluster, of this client's name or of a prefix is reached. The message says
+     * which.
+     */
     LIMIT_REACHED,
     /** The owner holds the lock already, or waits for it. */
     ALREADY_HELD,
