@@ -1,0 +1,200 @@
+# promtool test rules alerts-test.yml
+# Each alert is silent after 20 minutes that give no reason for it, and fires after 40.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x20 0x20}
+      - {series: 'raftlock_leading{job="locks", instance="n2"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: RaftLockNoLeader, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockNoLeader
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks}
+            exp_annotations:
+              summary: locks has no leader and grants no locks, so bring back a majority of its nodes.
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="locks", instance="n1"}', values: 1x20 0x20}
+      - {series: 'up{job="locks", instance="n2"}', values: 0x40}
+      - {series: 'raftlock_term{job="locks", instance="n1"}', values: 3x20 stale}
+      - {series: 'up{job="other", instance="web"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: RaftLockClusterDown, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockClusterDown
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks}
+            exp_annotations:
+              summary: No node of locks answers Prometheus, so check their processes and the network.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_peer_reachable{job="locks", instance="n1", peer="n2"}', values: 1x20 0x20}
+    alert_rule_test:
+      - {alertname: RaftLockPeerUnreachable, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockPeerUnreachable
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, peer: n2}
+            exp_annotations:
+              summary: The leader of locks does not reach n2, so start or replace that node before another fails.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_applied_index{job="locks", instance="n1"}', values: 0+1000x20 20000x20}
+      - {series: 'raftlock_applied_index{job="locks", instance="n2"}', values: 900+1000x40}
+    alert_rule_test:
+      - {alertname: RaftLockNodeBehind, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockNodeBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 is more than two minutes behind the others, so check its disk and its network.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_elections_total{job="locks", instance="n1"}', values: 1x15 2 3 4 4 4+1x20}
+    alert_rule_test:
+      - {alertname: RaftLockFrequentElections, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockFrequentElections
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: locks has had more than five elections in 15 minutes, so look for long pauses, slow disks and packet loss.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_log_sync_seconds_bucket{job="locks", instance="n1", le="0.1"}', values: 0+60x20 1200x20}
+      - {series: 'raftlock_log_sync_seconds_bucket{job="locks", instance="n1", le="0.25"}', values: 0+60x40}
+      - {series: 'raftlock_log_sync_seconds_bucket{job="locks", instance="n1", le="+Inf"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: RaftLockSlowDisk, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSlowDisk
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: More than 1 % of the log syncs of n1 take over 100 ms, so give it a disk of its own.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_commit_seconds_bucket{job="locks", instance="n1", le="0.25"}', values: 0+60x20 1200x20}
+      - {series: 'raftlock_commit_seconds_bucket{job="locks", instance="n1", le="0.5"}', values: 0+60x40}
+      - {series: 'raftlock_commit_seconds_bucket{job="locks", instance="n1", le="+Inf"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: RaftLockSlowCommits, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSlowCommits
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: More than 1 % of the commits of locks take over 250 ms, so check the disks and the network between its nodes.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_disk_free_bytes{job="locks", instance="n1"}', values: 2000000000x20 500000000x20}
+      - {series: 'raftlock_disk_free_bytes{job="locks", instance="n2"}', values: -1x40}
+    alert_rule_test:
+      - {alertname: RaftLockLowDiskSpace, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockLowDiskSpace
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 has less than 1 GiB free, so make room before a failed write stops it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_snapshots_failed_total{job="locks", instance="n1"}', values: 0x30 1x10}
+    alert_rule_test:
+      - {alertname: RaftLockSnapshotsFail, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSnapshotsFail
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 cannot write snapshots and keeps filling its disk, so read the reason in its log.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_snapshot_age_seconds{job="locks", instance="n1"}', values: 4000+60x40}
+      - {series: 'raftlock_applied_index{job="locks", instance="n1"}', values: 7x20 8+1x20}
+    alert_rule_test:
+      - {alertname: RaftLockSnapshotOld, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSnapshotOld
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 applies entries but has taken no snapshot for an hour, so check snapshot.interval and its log.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_refused_busy_total{job="locks", instance="n1"}', values: 0+10x20 800+600x20}
+    alert_rule_test:
+      - {alertname: RaftLockOverloaded, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockOverloaded
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: locks keeps refusing requests as BUSY, so find the client that floods it or give the leader more resources.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_sessions_ended_total{job="locks", instance="n1", reason="expired"}', values: 0x20 1+1x20}
+      - {series: 'raftlock_sessions_ended_total{job="locks", instance="n1", reason="closed"}', values: 0+50x40}
+    alert_rule_test:
+      - {alertname: RaftLockSessionsExpire, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSessionsExpire
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: More than three sessions of locks have expired in 10 minutes, so look for clients that crash, pause or are cut off.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_longest_queue{job="locks", instance="n1"}', values: 100x20 101x20}
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockLongQueue, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockLongQueue
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: More than 100 callers wait for one lock of locks, so find its holder with raft-lock graph.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_acquire_seconds_bucket{job="locks", instance="n1", le="10.0"}', values: 0+60x20 1200x20}
+      - {series: 'raftlock_acquire_seconds_bucket{job="locks", instance="n1", le="30.0"}', values: 0+60x40}
+      - {series: 'raftlock_acquire_seconds_bucket{job="locks", instance="n1", le="+Inf"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: RaftLockSlowAcquires, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSlowAcquires
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: info, job: locks}
+            exp_annotations:
+              summary: More than 1 % of the acquires of locks wait over 10 s, so look for locks that are held too long.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_version{job="locks", instance="n1", version="1"}', values: 1x40}
+      - {series: 'raftlock_version{job="locks", instance="n2", version="2"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockMixedVersions, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockMixedVersions
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: info, job: locks}
+            exp_annotations:
+              summary: The nodes of locks run different versions, so finish the upgrade.
