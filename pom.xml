@@ -46,6 +46,7 @@
   <properties>
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <axe.version>4.10.2</axe.version>
     <error-prone.version>2.42.0</error-prone.version>
     <!-- In the tests of embedded nodes, the version that the program has. -->
     <foreign-netty.version>4.2.20.Final</foreign-netty.version>
@@ -87,6 +88,7 @@
     <reactor.version>3.6.2</reactor.version>
     <repository.url/>
     <rocksdb.version>10.10.1.1</rocksdb.version>
+    <selenium.version>4.35.0</selenium.version>
     <shedlock.version>7.10.1</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
     <sisu.version>1.0.0</sisu.version>
@@ -482,6 +484,7 @@
               <!-- Aggregates whose parts are what the code names, and what is used at run time alone. -->
               <ignoredUnusedDeclaredDependencies>
                 <d>ch.qos.logback:logback-classic</d>
+                <d>com.deque.html.axe-core:selenium</d>
                 <d>com.google.errorprone:error_prone_annotations</d>
                 <d>com.h2database:h2</d>
                 <d>com.tngtech.archunit:archunit-junit5</d>
@@ -498,6 +501,7 @@
                 <d>com.tngtech.archunit:*</d>
                 <d>io.micrometer:*</d>
                 <d>io.netty:*</d>
+                <d>io.prometheus:*</d>
                 <d>net.jqwik:*</d>
                 <d>org.junit.jupiter:*</d>
               </ignoredUsedUndeclaredDependencies>
