@@ -18,6 +18,9 @@
   <logger name="com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.raftlock" level="INFO"/>
+  <!-- Whatever log-level says. -->
+  <logger name="io.raftlock.audit" level="INFO"/>
+  <logger name="io.raftlock.cli.LogLevelWatch" level="INFO"/>
   <root level="INFO">
     <appender-ref ref="STDOUT"/>
   </root>

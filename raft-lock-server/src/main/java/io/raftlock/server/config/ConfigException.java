@@ -44,6 +44,12 @@ public final class ConfigException extends RuntimeException {
         return new ConfigException(key, problem, location + ": " + key + ": " + problem, this);
     }
 
+    /** Returns the same error with the environment variable of the key. */
+    ConfigException inVariable() {
+        return new ConfigException(
+                key, problem, ConfigVariables.nameOf(key) + ": " + key + ": " + problem, this);
+    }
+
     String key() {
         return key;
     }

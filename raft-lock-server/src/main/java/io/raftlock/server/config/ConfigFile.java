@@ -21,7 +21,8 @@ record ConfigFile(
         @Nullable LimitsEntry limits,
         @Nullable SnapshotEntry snapshot,
         @Nullable TlsEntry tls,
-        @Nullable String insecure) {
+        @Nullable String insecure,
+        @Nullable String logLevel) {
 
     record MemberEntry(@Nullable String id, @Nullable String raft, @Nullable String client) {}
 

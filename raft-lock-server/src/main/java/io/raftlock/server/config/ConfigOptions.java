@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 
 /**
  * The configuration of a node as a program gives it: the keys of the file, with dots between
@@ -37,7 +36,7 @@ public final class ConfigOptions {
         ConfigOptions reader = new ConfigOptions(options);
         ConfigFile found = reader.read();
         reader.refuseUnknown();
-        return new ConfigValues(UnaryOperator.identity()).of(found, Path.of(""));
+        return new ConfigValues((key, text) -> text).of(found, Path.of(""));
     }
 
     private ConfigFile read() {
@@ -58,7 +57,9 @@ public final class ConfigOptions {
                         value("limits.low-disk-mib")),
                 new SnapshotEntry(value("snapshot.interval"), value("snapshot.margin")),
                 tls(),
-                value("insecure"));
+                value("insecure"),
+                // The program has its own logging.
+                null);
     }
 
     private @Nullable TlsEntry tls() {

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Converts the text of a configuration to values, and adds the defaults. */
@@ -28,12 +28,13 @@ final class ConfigValues {
     private static final String ADDRESS = "host:port";
     private static final Pattern INVISIBLE = Pattern.compile("^ | $|[\\p{C}\\p{Z}&&[^ ]]");
 
-    private final UnaryOperator<String> expansion;
+    private final BinaryOperator<String> expansion;
 
     /**
-     * @param expansion of variables in a text; throws IllegalArgumentException if that fails
+     * @param expansion of variables in the text of a key, which it gets after the key; throws
+     *     IllegalArgumentException if that fails
      */
-    ConfigValues(UnaryOperator<String> expansion) {
+    ConfigValues(BinaryOperator<String> expansion) {
         this.expansion = expansion;
     }
 
@@ -55,6 +56,8 @@ final class ConfigValues {
         List<Member> members = members(found.members());
         ServerConfig.checkMembership(nodeId, members);
         Member self = ServerConfig.memberOf(nodeId, members);
+        // Only checked here: it is a setting of the process, not of the node.
+        logLevel(found);
         return new ServerConfig(
                 nodeId,
                 cluster,
@@ -74,6 +77,11 @@ final class ConfigValues {
 
     private Optional<HostPort> address(String key, @Nullable String found) {
         return Optional.ofNullable(found).map(text -> convert(key, text, HostPort::parse));
+    }
+
+    Optional<LogLevel> logLevel(ConfigFile found) {
+        return Optional.ofNullable(found.logLevel())
+                .map(text -> convert("log-level", text, LogLevel::parse));
     }
 
     /** Returns whether it is meant that others reach the node without TLS. */
@@ -269,7 +277,7 @@ final class ConfigValues {
 
     private <T> T convert(String key, String found, Function<String, T> convert) {
         try {
-            String expanded = expansion.apply(found);
+            String expanded = expansion.apply(key, found);
             return convert.apply(key.equals(DATA_DIR) ? expanded : ValueText.strip(expanded));
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(key, String.valueOf(wrong.getMessage()));

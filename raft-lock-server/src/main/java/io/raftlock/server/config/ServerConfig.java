@@ -230,20 +230,24 @@ public record ServerConfig(
         return memberOf(nodeId, members);
     }
 
-    /**
-     * Returns what is not encrypted, as a sentence without its subject, the node. Empty if only its
-     * own machine reaches the node, or if it is meant.
-     */
-    public Optional<String> exposure() {
-        boolean isReached =
-                Stream.of(
+    /** Whether other machines reach this node, and it is not meant to be open to them. */
+    public boolean needsProtection() {
+        return !insecure
+                && Stream.of(
                                 Optional.of(raftAddress),
                                 Optional.of(clientAddress),
                                 adminAddress,
                                 apiAddress)
                         .flatMap(Optional::stream)
                         .anyMatch(address -> !address.isLoopback());
-        if (insecure || !isReached) {
+    }
+
+    /**
+     * Returns what is not encrypted, as a sentence without its subject, the node. Empty if only its
+     * own machine reaches the node, or if it is meant.
+     */
+    public Optional<String> exposure() {
+        if (!needsProtection()) {
             return Optional.empty();
         }
         return tls.isEmpty()

@@ -1,0 +1,98 @@
+package io.raftlock.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+
+import io.raftlock.server.config.ConfigException;
+import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.config.LogLevel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** Follows {@code log-level} in the configuration while a node runs, on a thread of its own. */
+final class LogLevelWatch {
+    private static final long INTERVAL_SECONDS = 2;
+
+    private final @Nullable Path file;
+    private final Logger log;
+    private final Logger node;
+    private final Logger engine;
+
+    // As Logback's own configuration has them, which counts without the key.
+    private final @Nullable Level nodeDefault;
+    private final @Nullable Level engineDefault;
+
+    private Optional<LogLevel> current = Optional.empty();
+    private String lastProblem = "";
+
+    LogLevelWatch(@Nullable Path file, LoggerContext loggers) {
+        this.file = file;
+        log = loggers.getLogger(LogLevelWatch.class);
+        node = loggers.getLogger("io.raftlock");
+        engine = loggers.getLogger("com.alipay");
+        nodeDefault = node.getLevel();
+        engineDefault = engine.getLevel();
+    }
+
+    /** Sets the level now, and whenever the file changes it until the process ends. */
+    static void start(@Nullable Path file, Optional<LogLevel> first) {
+        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers)) {
+            return;
+        }
+        LogLevelWatch watch = new LogLevelWatch(file, loggers);
+        watch.apply(first);
+        // A pipe can be read only once.
+        if (file != null && Files.isRegularFile(file)) {
+            Executors.newSingleThreadScheduledExecutor(LogLevelWatch::daemon)
+                    .scheduleWithFixedDelay(
+                            watch::refresh, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private static Thread daemon(Runnable work) {
+        Thread thread = new Thread(work, "log-level");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Reads the level again. A file that is wrong changes nothing, and is reported once. */
+    void refresh() {
+        try {
+            apply(ConfigLoader.of(file).logLevel());
+            lastProblem = "";
+        } catch (ConfigException wrong) {
+            String problem = String.valueOf(wrong.getMessage());
+            if (!problem.equals(lastProblem)) {
+                lastProblem = problem;
+                log.warn("the log level stays, and the node would not start again: {}", problem);
+            }
+        }
+    }
+
+    private void apply(Optional<LogLevel> wanted) {
+        if (wanted.equals(current)) {
+            return;
+        }
+        current = wanted;
+        node.setLevel(wanted.map(level -> Level.valueOf(level.name())).orElse(nodeDefault));
+        engine.setLevel(wanted.map(LogLevelWatch::ofEngine).orElse(engineDefault));
+        log.info("the log level is {}", wanted.map(LogLevel::toString).orElse("the default"));
+    }
+
+    /** The engine reports each of its steps at INFO, and each message at DEBUG. */
+    private static Level ofEngine(LogLevel level) {
+        return switch (level) {
+            case ERROR -> Level.ERROR;
+            case WARN, INFO -> Level.WARN;
+            case DEBUG -> Level.INFO;
+        };
+    }
+}

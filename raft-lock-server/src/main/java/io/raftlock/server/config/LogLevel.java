@@ -1,0 +1,26 @@
+package io.raftlock.server.config;
+
+import java.util.Locale;
+
+/** How much the process of a node logs. */
+public enum LogLevel {
+    ERROR,
+    WARN,
+    INFO,
+    DEBUG;
+
+    static LogLevel parse(String text) {
+        for (LogLevel level : values()) {
+            if (level.name().equalsIgnoreCase(text)) {
+                return level;
+            }
+        }
+        throw new IllegalArgumentException(
+                "found \"%s\", expected error, warn, info or debug".formatted(text));
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,157 @@
+package io.raftlock.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+class ConfigVariablesTest {
+    private static final String FILE =
+            """
+            node-id: n1
+            data-dir: /data
+            members: [{id: n1, raft: "a:1", client: "a:2"}, {id: n2, raft: "[::1]:1", client: "b:2"}]
+            session: {min-ttl: 2s, max-ttl: 3m}
+            """;
+    private static final String REQUIRED =
+            "NODE_ID=n1 DATA_DIR=/data MEMBERS=n1=a:1/a:2,n2=[::1]:1/b:2";
+
+    private final Map<String, String> environment = new HashMap<>();
+    @TempDir private Path folder;
+
+    private void set(String variables) {
+        for (String variable : variables.split("\\s+")) {
+            String[] parts = variable.split("=", 2);
+            environment.put("RAFT_LOCK_" + parts[0], parts[1]);
+        }
+    }
+
+    private ConfigLoader with(String yaml) throws IOException {
+        return new ConfigLoader(
+                Files.writeString(folder.resolve("node.yaml"), yaml), environment::get);
+    }
+
+    private ConfigLoader withoutFile() {
+        return new ConfigLoader(null, environment::get);
+    }
+
+    @Test
+    void everyKeyHasAVariableThatMeansTheSame() throws IOException {
+        ServerConfig expected =
+                with(FILE
+                                + """
+                cluster: locks
+                raft-address: 0.0.0.0:1
+                client-address: 0.0.0.0:2
+                admin-address: a:3
+                api-address: a:4
+                admin-secret: long-enough
+                limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7}
+                snapshot: {interval: 8s, margin: 9}
+                tls: {certificate: /c, key: /k, authority: /a, mode: optional}
+                insecure: true
+                """)
+                        .config();
+        set(REQUIRED);
+        set(
+                """
+                CLUSTER=locks RAFT_ADDRESS=0.0.0.0:1 CLIENT_ADDRESS=0.0.0.0:2 ADMIN_ADDRESS=a:3
+                API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
+                LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
+                SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
+                TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG
+                """);
+
+        assertThat(withoutFile().config()).isEqualTo(expected);
+        assertThat(withoutFile().logLevel()).contains(LogLevel.DEBUG);
+        assertThat(withoutFile().keysFromVariables()).isEqualTo(ConfigVariables.KEYS);
+        assertThat(withoutFile().misspelt(environment.keySet())).isEmpty();
+    }
+
+    @Test
+    void aVariableReplacesItsKeyAloneAndAnEmptyOneNothing() throws IOException {
+        set("SESSION_MIN_TTL=5s NODE_ID=");
+        ServerConfig config = with(FILE).config();
+        assertThat(config.session())
+                .isEqualTo(
+                        new ServerConfig.SessionTtls(Duration.ofSeconds(5), Duration.ofMinutes(3)));
+        assertThat(config.nodeId()).isEqualTo("n1");
+    }
+
+    @Test
+    void aVariableThatTheFileUsesMeansWhatTheFileSays() throws IOException {
+        set("DATA_DIR=/volume");
+        assertThat(with(FILE.replace("/data", "${RAFT_LOCK_DATA_DIR}/n1")).config().dataDir())
+                .hasToString("/volume/n1");
+        assertThat(with(FILE + "# ${RAFT_LOCK_DATA_DIR}").config().dataDir())
+                .hasToString("/volume");
+    }
+
+    @Test
+    void theSecretInAnOperatorsShellChangesNoFile() throws IOException {
+        set("ADMIN_SECRET=of-another-cluster");
+        assertThat(with(FILE).config().adminSecret()).isEmpty();
+        assertThat(with(FILE + "admin-secret: of-this-one").config().adminSecret())
+                .contains(new AdminSecret("of-this-one"));
+    }
+
+    @Test
+    void valuesAreTakenLiterally() {
+        set(REQUIRED + " ADMIN_SECRET=pa$word${HOME}");
+        assertThat(withoutFile().config().adminSecret())
+                .contains(new AdminSecret("pa$word${HOME}"));
+    }
+
+    @Test
+    void onlyAMisspeltKeyIsWarnedOf() throws IOException {
+        set("PORT=tcp://a:1 SERVICE_HOST=a API_PORT=tcp://a:1 API_PORT_1_TCP_ADDR=a");
+        set("CLIENT_SERVICE_HOST=a API_SERVICE_PORT_API=1 JAVA_OPTS=-ea NODES=x DATA_DIRECTORY=/x");
+        assertThat(with(FILE).keysFromVariables()).isEmpty();
+        assertThat(with(FILE).misspelt(environment.keySet()))
+                .singleElement()
+                .asString()
+                .contains("RAFT_LOCK_DATA_DIRECTORY", "did you mean RAFT_LOCK_DATA_DIR?");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SESSION_MIN_TTL=5 | RAFT_LOCK_SESSION_MIN_TTL: session.min-ttl: found "5"
+                    MEMBERS=a:1,b:1   | RAFT_LOCK_MEMBERS: members: found "a:1", expected ID=RAFT/CLIENT
+                    MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
+                    API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which is an address
+                    LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn
+                    """)
+    void aWrongValueIsNamedWithItsVariable(String variable, String message) {
+        set(variable);
+        assertThatThrownBy(() -> with(FILE).config()).hasMessageStartingWith(message);
+    }
+
+    @Test
+    void withoutAFileWhatIsMissingIsNamed() {
+        assertThatThrownBy(withoutFile()::config).hasMessageStartingWith("--config: missing");
+        set("NODE_ID=n1");
+        assertThatThrownBy(withoutFile()::config)
+                .hasMessageStartingWith("RAFT_LOCK_DATA_DIR: data-dir: missing");
+    }
+
+    @Test
+    void anApiThatOthersReachIsAnExposure() {
+        set("NODE_ID=n1 DATA_DIR=/data MEMBERS=n1=127.0.0.1:1/127.0.0.1:2");
+        assertThat(withoutFile().config().exposure()).isEmpty();
+        set("API_ADDRESS=0.0.0.0:3");
+        assertThat(withoutFile().config().exposure()).isPresent();
+    }
+}
