@@ -30,6 +30,7 @@ public enum LossReason {
             case SESSION_EXPIRED -> SESSION_EXPIRED;
             case SESSION_CLOSED -> SESSION_CLOSED;
             case MAX_HOLD_REACHED -> MAX_HOLD_REACHED;
+            case FORCED -> FORCED;
         };
     }
 }

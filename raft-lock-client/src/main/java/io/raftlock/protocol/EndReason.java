@@ -9,7 +9,9 @@ public enum EndReason {
     /** The client closed the session. */
     SESSION_CLOSED(2),
     /** The longest hold that the acquire asked for is over. */
-    MAX_HOLD_REACHED(3);
+    MAX_HOLD_REACHED(3),
+    /** An operator has freed the lock. Since version 2. */
+    FORCED(4);
 
     private final int code;
 
@@ -31,6 +33,7 @@ public enum EndReason {
             case 1 -> SESSION_EXPIRED;
             case 2 -> SESSION_CLOSED;
             case 3 -> MAX_HOLD_REACHED;
+            case 4 -> FORCED;
             default -> throw new ProtocolException("unknown end reason " + code);
         };
     }

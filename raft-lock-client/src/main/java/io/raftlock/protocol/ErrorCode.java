@@ -38,7 +38,7 @@ public enum ErrorCode {
     UPGRADE_NOT_ALLOWED(18),
     /** The members or users cannot be changed like that now. The message says why. */
     CHANGE_REFUSED(19),
-    /** The cluster keeps as many of these as it can. */
+    /** The cluster keeps as many of these as it can, or a quota is used up. */
     LIMIT_REACHED(20);
 
     private static final ErrorCode[] BY_CODE = new ErrorCode[21];

@@ -6,6 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -17,6 +18,11 @@ final class FieldCodec {
 
     private FieldCodec() {}
 
+    /** Writes text of the usual bound. */
+    static void writeText(ByteBuf out, String text) {
+        writeText(out, text, ProtocolLimits.MAX_METADATA_BYTES);
+    }
+
     static void writeText(ByteBuf out, String text, int maxBytes) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > maxBytes) {
@@ -26,6 +32,11 @@ final class FieldCodec {
         }
         out.writeShort(bytes.length);
         out.writeBytes(bytes);
+    }
+
+    /** Reads text of the usual bound. */
+    static String readText(ByteBuf in) {
+        return readText(in, ProtocolLimits.MAX_METADATA_BYTES);
     }
 
     static String readText(ByteBuf in, int maxBytes) {
@@ -52,8 +63,12 @@ final class FieldCodec {
     }
 
     static void writeLongs(ByteBuf out, List<Long> values) {
+        writeList(out, values, out::writeLong);
+    }
+
+    static <T> void writeList(ByteBuf out, List<T> values, Consumer<T> write) {
         writeCount(out, values.size());
-        values.forEach(out::writeLong);
+        values.forEach(write);
     }
 
     static void writeCount(ByteBuf out, int count) {

@@ -203,7 +203,7 @@ final class LockCodec {
                 in.readInt());
     }
 
-    private static void write(ByteBuf out, LockParty party) {
+    static void write(ByteBuf out, LockParty party) {
         out.writeLong(party.token());
         out.writeLong(party.session().value());
         MessageCodec.write(out, party.client());
@@ -213,7 +213,7 @@ final class LockCodec {
         out.writeLong(party.untilMillis());
     }
 
-    private static LockParty readParty(ByteBuf in) {
+    static LockParty readParty(ByteBuf in) {
         return new LockParty(
                 in.readLong(),
                 MessageCodec.readSession(in),
@@ -231,7 +231,7 @@ final class LockCodec {
         out.writeLong(answeredUpTo);
     }
 
-    private static void writeName(ByteBuf out, LockName name) {
+    static void writeName(ByteBuf out, LockName name) {
         FieldCodec.writeText(out, name.value(), MAX_NAME_BYTES);
     }
 }

@@ -10,6 +10,8 @@ package io.raftlock.protocol;
  * @param permits held or wanted
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param untilMillis when the hold ends at the latest on the cluster clock; 0 for no limit
+ * @param lastToken the highest token that the holder can have: above {@code token} if it caches the
+ *     lock
  */
 public record LockParty(
         long token,
@@ -18,4 +20,27 @@ public record LockParty(
         String metadata,
         int permits,
         long sinceMillis,
-        long untilMillis) {}
+        long untilMillis,
+        long lastToken) {
+    /** Makes a party that does not cache the lock. */
+    public LockParty(
+            long token,
+            SessionId session,
+            ClientMetadata client,
+            String metadata,
+            int permits,
+            long sinceMillis,
+            long untilMillis) {
+        this(token, session, client, metadata, permits, sinceMillis, untilMillis, token);
+    }
+
+    /** Whether the lock stays with its client, which alone knows whether it is in use. */
+    public boolean isCached() {
+        return lastToken > token;
+    }
+
+    LockParty upTo(long last) {
+        return new LockParty(
+                token, session, client, metadata, permits, sinceMillis, untilMillis, last);
+    }
+}

@@ -57,13 +57,18 @@ public record LockRequest(
     }
 
     private LockRequest withUntimed(boolean isUntimed) {
-        return new LockRequest(
-                name,
-                owner,
-                maxHoldMillis,
-                metadata,
-                mode,
-                AcquireTerms.of(terms.minHoldMillis(), terms.others(), isUntimed));
+        return with(
+                AcquireTerms.of(terms.minHoldMillis(), terms.others(), isUntimed)
+                        .withCaching(terms.isCached(), terms.inUse()));
+    }
+
+    /** Returns the same request, but for what concerns cached locks; see {@link AcquireTerms}. */
+    public LockRequest withCaching(boolean isCached, List<Long> inUse) {
+        return with(terms.withCaching(isCached, inUse));
+    }
+
+    private LockRequest with(AcquireTerms other) {
+        return new LockRequest(name, owner, maxHoldMillis, metadata, mode, other);
     }
 
     /** Whether version 1 of the protocol has all that is asked for. */

@@ -45,6 +45,19 @@ public final class MessageCodec {
             case READ_BACKUP -> AdminCodec.write(out, (Request.ReadBackup) request);
             case CHANGE_USER -> UserCodec.write(out, (Request.ChangeUser) request);
             case LIST_USERS -> UserCodec.write(out, (Request.ListUsers) request);
+            case RENEW_TOKENS -> RecallCodec.write(out, (Request.RenewTokens) request);
+            case IN_USE -> RecallCodec.write(out, (Request.InUse) request);
+            case LIST_LOCKS -> OperatorCodec.write(out, (Request.ListLocks) request);
+            case LIST_SESSIONS -> OperatorCodec.write(out, (Request.ListSessions) request);
+            case DESCRIBE_WAITS -> OperatorCodec.write(out, (Request.DescribeWaits) request);
+            case INSPECT_LOCK -> OperatorCodec.write(out, (Request.InspectLock) request);
+            case DESCRIBE_CALLER -> OperatorCodec.write(out, (Request.DescribeCaller) request);
+            case FORCE_RELEASE -> OperatorCodec.write(out, (Request.ForceRelease) request);
+            case END_SESSION -> OperatorCodec.write(out, (Request.EndSession) request);
+            case TRANSFER_LEADERSHIP ->
+                    OperatorCodec.write(out, (Request.TransferLeadership) request);
+            case SET_QUOTA -> OperatorCodec.write(out, (Request.SetQuota) request);
+            case LIST_QUOTAS -> OperatorCodec.write(out, (Request.ListQuotas) request);
             case STATUS, MEMBERS, DESCRIBE_MEMBERSHIP -> {}
         }
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
@@ -53,6 +66,7 @@ public final class MessageCodec {
         if (request instanceof Request.Hello hello && hello.login() != null) {
             OptionalFields.writeLogin(out, hello.login());
         }
+        RecallCodec.writeField(out, request);
     }
 
     /**
@@ -70,7 +84,7 @@ public final class MessageCodec {
             return new RequestFrame(
                     group,
                     callId,
-                    request instanceof Request.Hello hello ? fields.addTo(hello) : request,
+                    fields.addTo(request),
                     fields.knownMembers(),
                     fields.firstUnsupported());
         } catch (IndexOutOfBoundsException tooShort) {
@@ -109,12 +123,18 @@ public final class MessageCodec {
             case COUNTED -> out.writeInt(((Response.Counted) response).remaining());
             case USERS -> UserCodec.write(out, (Response.Users) response);
             case CHANGE_ACCEPTED -> out.writeLong(((Response.ChangeAccepted) response).version());
+            case RECALL -> RecallCodec.write(out, (Response.Recall) response);
+            case LOCKS -> OperatorCodec.write(out, (Response.Locks) response);
+            case SESSIONS -> OperatorCodec.write(out, (Response.Sessions) response);
+            case WAITS -> OperatorCodec.write(out, (Response.Waits) response);
+            case QUOTAS -> OperatorCodec.write(out, (Response.Quotas) response);
             case SESSION_CLOSED, CANCELLED, RELEASED, LOCK_FREE, DONE -> {}
         }
         ClientAddresses members = frame.members();
         if (members != null) {
             OptionalFields.writeMembers(out, members);
         }
+        RecallCodec.writeField(out, response);
     }
 
     /**
@@ -133,7 +153,7 @@ public final class MessageCodec {
                         "this client does not know field %d of %s: upgrade the client"
                                 .formatted(fields.firstUnsupported(), kind));
             }
-            return new ResponseFrame(callId, response, fields.members());
+            return new ResponseFrame(callId, fields.addTo(response), fields.members());
         } catch (IndexOutOfBoundsException tooShort) {
             throw new ProtocolException("response ends early", tooShort);
         }
@@ -177,6 +197,18 @@ public final class MessageCodec {
             case READ_BACKUP -> AdminCodec.readReadBackup(in);
             case CHANGE_USER -> UserCodec.readChangeUser(in);
             case LIST_USERS -> UserCodec.readListUsers(in);
+            case RENEW_TOKENS -> RecallCodec.readRenewTokens(in);
+            case IN_USE -> RecallCodec.readInUse(in);
+            case LIST_LOCKS -> OperatorCodec.readListLocks(in);
+            case LIST_SESSIONS -> OperatorCodec.readListSessions(in);
+            case DESCRIBE_WAITS -> OperatorCodec.readDescribeWaits(in);
+            case INSPECT_LOCK -> OperatorCodec.readInspectLock(in);
+            case DESCRIBE_CALLER -> OperatorCodec.readDescribeCaller(in);
+            case FORCE_RELEASE -> OperatorCodec.readForceRelease(in);
+            case END_SESSION -> OperatorCodec.readEndSession(in);
+            case TRANSFER_LEADERSHIP -> OperatorCodec.readTransferLeadership(in);
+            case SET_QUOTA -> OperatorCodec.readSetQuota(in);
+            case LIST_QUOTAS -> OperatorCodec.readListQuotas(in);
         };
     }
 
@@ -221,6 +253,11 @@ public final class MessageCodec {
             case DONE -> new Response.Done();
             case COUNTED -> new Response.Counted(in.readInt());
             case USERS -> UserCodec.readUsers(in);
+            case RECALL -> RecallCodec.readRecall(in);
+            case LOCKS -> OperatorCodec.readLocks(in);
+            case SESSIONS -> OperatorCodec.readSessions(in);
+            case WAITS -> OperatorCodec.readWaits(in);
+            case QUOTAS -> OperatorCodec.readQuotas(in);
             case MEMBERSHIP -> AdminCodec.readMembership(in);
             case BACKUP_PART -> AdminCodec.readBackupPart(in);
             case LOCK_DETAILS -> LockCodec.readDetails(in);

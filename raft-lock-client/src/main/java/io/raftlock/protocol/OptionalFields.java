@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param field1 its value, or null if the frame does not have it: in a request, the version of the
  *     members that the client knows; in an answer, the members
  * @param field2 likewise; in a Hello, as whom the client asks
+ * @param field3 likewise; see {@link RecallCodec}
  * @param firstUnsupported the first field that the reader must know but does not, or 0
  */
-record OptionalFields(@Nullable ByteBuf field1, @Nullable ByteBuf field2, int firstUnsupported) {
+record OptionalFields(
+        @Nullable ByteBuf field1,
+        @Nullable ByteBuf field2,
+        @Nullable ByteBuf field3,
+        int firstUnsupported) {
     /** A reader skips unknown fields below this number, and must know all others. */
     private static final int FIRST_REQUIRED = 128;
 
-    private static final OptionalFields NONE = new OptionalFields(null, null, 0);
+    private static final OptionalFields NONE = new OptionalFields(null, null, null, 0);
 
     /** Appends a field. Only for connections on which version 2 was agreed. */
     static void write(ByteBuf out, int number, byte[] value) {
@@ -34,23 +39,30 @@ record OptionalFields(@Nullable ByteBuf field1, @Nullable ByteBuf field2, int fi
         out.writeLong(version);
     }
 
-    static void writeLogin(ByteBuf out, Login login) {
-        out.writeByte(2);
+    /** Appends a field whose value is what the task writes. */
+    static void append(ByteBuf out, int number, Runnable value) {
+        out.writeByte(number);
         out.writeShort(0);
         int start = out.writerIndex();
-        UserCodec.write(out, login);
+        value.run();
         out.setShort(start - Short.BYTES, out.writerIndex() - start);
     }
 
+    static void writeLogin(ByteBuf out, Login login) {
+        append(out, 2, () -> UserCodec.write(out, login));
+    }
+
     static void writeMembers(ByteBuf out, ClientAddresses members) {
-        out.writeByte(1);
-        out.writeShort(0);
-        int start = out.writerIndex();
-        out.writeLong(members.version());
-        FieldCodec.writeCount(out, members.addresses().size());
-        members.addresses()
-                .forEach(address -> FieldCodec.writeText(out, address, MAX_ADDRESS_BYTES));
-        out.setShort(start - Short.BYTES, out.writerIndex() - start);
+        append(
+                out,
+                1,
+                () -> {
+                    out.writeLong(members.version());
+                    FieldCodec.writeList(
+                            out,
+                            members.addresses(),
+                            address -> FieldCodec.writeText(out, address, MAX_ADDRESS_BYTES));
+                });
     }
 
     /** Reads all fields. The values are valid for as long as the buffer is. */
@@ -60,6 +72,7 @@ record OptionalFields(@Nullable ByteBuf field1, @Nullable ByteBuf field2, int fi
         }
         ByteBuf field1 = null;
         ByteBuf field2 = null;
+        ByteBuf field3 = null;
         int firstUnsupported = 0;
         int last = 0;
         while (in.isReadable()) {
@@ -73,12 +86,14 @@ record OptionalFields(@Nullable ByteBuf field1, @Nullable ByteBuf field2, int fi
                 field1 = value;
             } else if (number == 2) {
                 field2 = value;
+            } else if (number == RecallCodec.FIELD) {
+                field3 = value;
             } else if (firstUnsupported == 0 && number >= FIRST_REQUIRED) {
                 firstUnsupported = number;
             }
             last = number;
         }
-        return new OptionalFields(field1, field2, firstUnsupported);
+        return new OptionalFields(field1, field2, field3, firstUnsupported);
     }
 
     /** Returns the version in a request, or {@link RequestFrame#NOT_ASKED}. */
@@ -91,10 +106,15 @@ record OptionalFields(@Nullable ByteBuf field1, @Nullable ByteBuf field2, int fi
         return version;
     }
 
-    /** Returns the Hello with what its fields say. */
-    Request.Hello addTo(Request.Hello hello) {
-        if (field2 == null) {
-            return hello;
+    /** Returns the response with what its fields say. */
+    Response addTo(Response response) {
+        return field3 == null ? response : RecallCodec.readField(field3, response);
+    }
+
+    /** Returns the request with what its fields say. */
+    Request addTo(Request request) {
+        if (field2 == null || !(request instanceof Request.Hello hello)) {
+            return field3 == null ? request : RecallCodec.readField(field3, request);
         }
         Login login = UserCodec.readLogin(field2);
         requireEnd(field2);

@@ -38,6 +38,9 @@ public final class ProtocolLimits {
     /** Requests of one session whose answers the client has not acknowledged. */
     public static final int MAX_UNANSWERED_REQUESTS = 8_192;
 
+    /** Cached holds that one acquire names as in use. */
+    public static final int MAX_HOLDS_IN_USE = 64;
+
     /** Locks of a set. */
     public static final int MAX_LOCKS_IN_SET = 32;
 

@@ -299,6 +299,163 @@ public sealed interface Request {
     }
 
     /**
+     * Asks for new spare tokens of a cached lock. Since version 2.
+     *
+     * @param token with which the lock was granted
+     */
+    record RenewTokens(
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            long owner,
+            long token)
+            implements Numbered {
+
+        @Override
+        public Kind kind() {
+            return Kind.RENEW_TOKENS;
+        }
+    }
+
+    /** Answers a recall: the cached lock is in use, and is released afterwards. Since version 2. */
+    record InUse(SessionId session, LockName name) implements Request {
+
+        @Override
+        public Kind kind() {
+            return Kind.IN_USE;
+        }
+    }
+
+    /**
+     * Asks for a page of the locks in use, the oldest first. Since version 2.
+     *
+     * @param cursor from the page before, or empty
+     * @param most locks on the page, from 1 on
+     */
+    record ListLocks(String secret, String prefix, String cursor, int most) implements Inspection {
+
+        @Override
+        public Kind kind() {
+            return Kind.LIST_LOCKS;
+        }
+    }
+
+    /**
+     * Asks for a page of the sessions, the oldest first. Since version 2.
+     *
+     * @param cursor from the page before, or empty
+     * @param most sessions on the page, from 1 on
+     */
+    record ListSessions(String secret, String cursor, int most) implements Inspection {
+
+        @Override
+        public Kind kind() {
+            return Kind.LIST_SESSIONS;
+        }
+    }
+
+    /** Asks who waits for whom. Since version 2. */
+    record DescribeWaits(String secret, String prefix) implements Inspection {
+
+        @Override
+        public Kind kind() {
+            return Kind.DESCRIBE_WAITS;
+        }
+    }
+
+    /**
+     * Like {@link DescribeLock}, for callers who may have the secret and no user. Since version 2.
+     */
+    record InspectLock(String secret, LockName name) implements Inspection {
+
+        @Override
+        public Kind kind() {
+            return Kind.INSPECT_LOCK;
+        }
+    }
+
+    /** Asks who the caller is and what it may do. The answer has one user. Since version 2. */
+    record DescribeCaller(String secret) implements Inspection {
+
+        @Override
+        public Kind kind() {
+            return Kind.DESCRIBE_CALLER;
+        }
+    }
+
+    /**
+     * Takes a lock from its holders, who are told first. The right to free it is enough. Since
+     * version 2.
+     *
+     * @param token of the holds to end, or 0 for all. Only with a token can it be repeated safely
+     * @param graceMillis in which they may finish
+     * @param reason for them and the audit log
+     */
+    record ForceRelease(String secret, LockName name, long token, long graceMillis, String reason)
+            implements Administrative {
+
+        @Override
+        public Kind kind() {
+            return Kind.FORCE_RELEASE;
+        }
+    }
+
+    /**
+     * Ends the session of another client at once. Since version 2.
+     *
+     * @param reason for the audit log
+     */
+    record EndSession(String secret, SessionId session, String reason) implements Administrative {
+
+        @Override
+        public Kind kind() {
+            return Kind.END_SESSION;
+        }
+    }
+
+    /**
+     * Asks the leader to begin a leadership transfer. Since version 2.
+     *
+     * @param memberId of its successor, or empty for any
+     */
+    record TransferLeadership(String secret, String memberId) implements Administrative {
+
+        @Override
+        public Kind kind() {
+            return Kind.TRANSFER_LEADERSHIP;
+        }
+    }
+
+    /** Sets or removes a quota. Can be repeated. Since version 2. */
+    record SetQuota(String secret, Quota quota) implements Administrative {
+
+        @Override
+        public Kind kind() {
+            return Kind.SET_QUOTA;
+        }
+    }
+
+    /**
+     * Asks for the quotas. Since version 2.
+     *
+     * @param skip how many the client has
+     */
+    record ListQuotas(String secret, int skip) implements Administrative {
+
+        @Override
+        public Kind kind() {
+            return Kind.LIST_QUOTAS;
+        }
+    }
+
+    /** A question to the leader, which answers with what the caller may inspect. */
+    sealed interface Inspection extends Request {
+        /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty text. */
+        String secret();
+    }
+
+    /**
      * A request for administrators: users with that right, and whoever knows the nodes' {@code
      * admin-secret}.
      */
@@ -342,7 +499,19 @@ public sealed interface Request {
         DESCRIBE_LOCK(20, 2),
         COUNT_DOWN(21, 2),
         CHANGE_USER(22, 2),
-        LIST_USERS(23, 2);
+        LIST_USERS(23, 2),
+        RENEW_TOKENS(24, 2),
+        IN_USE(25, 2),
+        LIST_LOCKS(26, 2),
+        LIST_SESSIONS(27, 2),
+        DESCRIBE_WAITS(28, 2),
+        INSPECT_LOCK(29, 2),
+        DESCRIBE_CALLER(30, 2),
+        FORCE_RELEASE(31, 2),
+        END_SESSION(32, 2),
+        TRANSFER_LEADERSHIP(33, 2),
+        SET_QUOTA(34, 2),
+        LIST_QUOTAS(35, 2);
 
         private final int code;
         private final int version;
@@ -390,6 +559,18 @@ public sealed interface Request {
                 case 21 -> COUNT_DOWN;
                 case 22 -> CHANGE_USER;
                 case 23 -> LIST_USERS;
+                case 24 -> RENEW_TOKENS;
+                case 25 -> IN_USE;
+                case 26 -> LIST_LOCKS;
+                case 27 -> LIST_SESSIONS;
+                case 28 -> DESCRIBE_WAITS;
+                case 29 -> INSPECT_LOCK;
+                case 30 -> DESCRIBE_CALLER;
+                case 31 -> FORCE_RELEASE;
+                case 32 -> END_SESSION;
+                case 33 -> TRANSFER_LEADERSHIP;
+                case 34 -> SET_QUOTA;
+                case 35 -> LIST_QUOTAS;
                 default -> throw new ProtocolException("unknown request kind " + code);
             };
         }

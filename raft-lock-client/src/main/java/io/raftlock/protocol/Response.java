@@ -45,12 +45,21 @@ public sealed interface Response {
     /**
      * The session is alive, counted from when the keep-alive was sent: the leader confirmed its
      * leadership after receiving it. Also reports which of the acquires asked about no longer wait:
-     * they are granted, or gone (ended, cancelled or never seen).
+     * they are granted, or gone (ended, cancelled or never seen). Holds that were ended by force
+     * are among the gone ones unasked.
+     *
+     * @param recalled repeats the recalls of holds that still stand. Since version 2
      */
-    record KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone) implements Response {
+    record KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone, List<Recall> recalled)
+            implements Response {
         public KeptAlive {
             grants = List.copyOf(grants);
             gone = List.copyOf(gone);
+            recalled = List.copyOf(recalled);
+        }
+
+        public KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone) {
+            this(clockMillis, grants, gone, List.of());
         }
 
         @Override
@@ -61,8 +70,15 @@ public sealed interface Response {
 
     /**
      * A hold: the number of the acquire, the token, and the time at which the hold ends by itself.
+     *
+     * @param firstSpare the first token for further takes of a cached lock. Only in {@link Granted}
+     * @param spareTokens how many there are; without any, the client must not keep the lock
      */
-    record Grant(long number, long token, long deadlineMillis) {}
+    record Grant(long number, long token, long deadlineMillis, long firstSpare, int spareTokens) {
+        public Grant(long number, long token, long deadlineMillis) {
+            this(number, token, deadlineMillis, 0, 0);
+        }
+    }
 
     /** The lock is granted. An answer or a push. */
     record Granted(Grant grant, long clockMillis) implements Response {
@@ -170,10 +186,30 @@ public sealed interface Response {
      * @param client that opened the session of the holder
      * @param metadata of the acquire
      * @param waiters how many wait for the lock
+     * @param lastToken as in {@link LockParty}
      */
     record LockHeld(
-            long token, SessionId session, ClientMetadata client, String metadata, int waiters)
+            long token,
+            SessionId session,
+            ClientMetadata client,
+            String metadata,
+            int waiters,
+            long lastToken)
             implements Response {
+        public LockHeld(
+                long token,
+                SessionId session,
+                ClientMetadata client,
+                String metadata,
+                int waiters) {
+            this(token, session, client, metadata, waiters, token);
+        }
+
+        /** As in {@link LockParty}. */
+        public boolean isCached() {
+            return lastToken > token;
+        }
+
         @Override
         public Kind kind() {
             return Kind.LOCK_HELD;
@@ -319,6 +355,83 @@ public sealed interface Response {
         }
     }
 
+    /**
+     * Push: the lock of that acquire is wanted back.
+     *
+     * @param graceMillis after which the hold is over, if an operator frees the lock; 0 if somebody
+     *     asks for a cached lock
+     * @param reason that the operator gave; empty in the answer to a keep-alive
+     */
+    record Recall(long number, long token, long graceMillis, String reason) implements Response {
+
+        @Override
+        public Kind kind() {
+            return Kind.RECALL;
+        }
+    }
+
+    /**
+     * A page of locks, each with its oldest holder and none of its waiters.
+     *
+     * @param cursor for the next page, or empty after the last. Any page can be without locks
+     */
+    record Locks(long clockMillis, List<LockSummary> locks, String cursor) implements Response {
+        public Locks {
+            locks = List.copyOf(locks);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.LOCKS;
+        }
+    }
+
+    /**
+     * A page of sessions.
+     *
+     * @param cursor for the next page, or empty after the last. Any page can be without sessions
+     */
+    record Sessions(List<SessionSummary> sessions, String cursor) implements Response {
+        public Sessions {
+            sessions = List.copyOf(sessions);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.SESSIONS;
+        }
+    }
+
+    /**
+     * The locks that have waiters, the longest queue first, each with its first holders and
+     * waiters.
+     *
+     * @param isComplete false if there may be more such locks
+     */
+    record Waits(long clockMillis, List<LockSummary> locks, boolean isComplete)
+            implements Response {
+        public Waits {
+            locks = List.copyOf(locks);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.WAITS;
+        }
+    }
+
+    /** Some of the quotas, in order; none after the last. */
+    record Quotas(List<QuotaUsage> quotas) implements Response {
+        public Quotas {
+            quotas = List.copyOf(quotas);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.QUOTAS;
+        }
+    }
+
     Kind kind();
 
     /** The kinds of response, with their codes in the protocol. */
@@ -347,7 +460,12 @@ public sealed interface Response {
         LOCK_DETAILS(22),
         DONE(23),
         COUNTED(24),
-        USERS(25);
+        USERS(25),
+        RECALL(26),
+        LOCKS(27),
+        SESSIONS(28),
+        WAITS(29),
+        QUOTAS(30);
 
         private final int code;
 
@@ -386,6 +504,11 @@ public sealed interface Response {
                 case 23 -> DONE;
                 case 24 -> COUNTED;
                 case 25 -> USERS;
+                case 26 -> RECALL;
+                case 27 -> LOCKS;
+                case 28 -> SESSIONS;
+                case 29 -> WAITS;
+                case 30 -> QUOTAS;
                 default -> throw new ProtocolException("unknown response kind " + code);
             };
         }

@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
-import static io.raftlock.protocol.ProtocolLimits.MAX_METADATA_BYTES;
+import static io.raftlock.protocol.FieldCodec.readText;
+import static io.raftlock.protocol.FieldCodec.writeText;
 
 import io.netty.buffer.ByteBuf;
 
@@ -110,13 +111,5 @@ final class UserCodec {
 
     private static Right readRight(ByteBuf in) {
         return new Right(Right.Action.of(in.readUnsignedByte()), readText(in));
-    }
-
-    private static void writeText(ByteBuf out, String text) {
-        FieldCodec.writeText(out, text, MAX_METADATA_BYTES);
-    }
-
-    private static String readText(ByteBuf in) {
-        return FieldCodec.readText(in, MAX_METADATA_BYTES);
     }
 }

@@ -1,0 +1,83 @@
+package io.raftlock.protocol;
+
+/**
+ * How much of something a client, or the locks under a prefix, may use.
+ *
+ * @param name of the client, or the prefix; if empty, each client without a quota of its own, or
+ *     all locks together
+ * @param most from 0 on, or {@link #UNLIMITED}
+ */
+public record Quota(Scope scope, String name, Resource resource, int most) {
+    /** Setting this removes a quota. */
+    public static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** Whom a quota is for. The codes are part of the protocol and of the format. */
+    public enum Scope {
+        /** The sessions of one user, or those without a user that have one client name. */
+        CLIENT(1),
+        /** All locks whose names begin alike. */
+        PREFIX(2);
+
+        private final int code;
+
+        Scope(int code) {
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+
+        /**
+         * Returns the scope with this code.
+         *
+         * @throws ProtocolException if there is none
+         */
+        public static Scope of(int code) {
+            for (Scope each : values()) {
+                if (each.code == code) {
+                    return each;
+                }
+            }
+            throw new ProtocolException("unknown scope of a quota " + code);
+        }
+    }
+
+    /** What a quota counts. The codes are part of the protocol and of the format. */
+    public enum Resource {
+        /** Connections to the leader. For clients only. */
+        CONNECTIONS(1),
+        /** For clients only. */
+        SESSIONS(2),
+        /** Locks that are held or awaited. */
+        LOCKS(3),
+        /** Acquires that wait in a queue. */
+        WAITERS(4),
+        /** Acquires on their way through the log. For clients only. */
+        REQUESTS(5);
+
+        private final int code;
+
+        Resource(int code) {
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+
+        /**
+         * Returns the resource with this code.
+         *
+         * @throws ProtocolException if there is none
+         */
+        public static Resource of(int code) {
+            for (Resource each : values()) {
+                if (each.code == code) {
+                    return each;
+                }
+            }
+            throw new ProtocolException("unknown resource of a quota " + code);
+        }
+    }
+}
