@@ -75,6 +75,7 @@ public final class RaftLockServer implements AutoCloseable {
                         listener::openConnections,
                         listener::acceptedConnections,
                         listener::refusedBusy);
+        metrics.watch(group.metrics());
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }

@@ -1,0 +1,37 @@
+package io.raftlock.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Right;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Members and rights as JSON. */
+public final class ClusterJson {
+    private ClusterJson() {}
+
+    public static ArrayNode members(List<Response.Member> members) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        for (Response.Member member : members) {
+            json.addObject()
+                    .put("id", member.addresses().id())
+                    .put("raft", member.addresses().raft())
+                    .put("client", member.addresses().client())
+                    .put("state", member.state().name());
+        }
+        return json;
+    }
+
+    public static ArrayNode rights(List<Right> rights) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        for (Right right : rights) {
+            json.addObject()
+                    .put("right", right.action().name().toLowerCase(Locale.ROOT))
+                    .put("prefix", right.prefix());
+        }
+        return json;
+    }
+}
