@@ -9,6 +9,9 @@
   <artifactId>raft-lock-chaos-tests</artifactId>
   <name>raft-lock-chaos-tests</name>
   <description>Faults on real processes, and checks of what clients saw.</description>
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -88,7 +91,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <properties>
-            <maven.deploy.skip>true</maven.deploy.skip>
             <!-- One after the other, but for what says that it may run beside the rest. -->
             <configurationParameters>junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread

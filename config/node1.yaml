@@ -1,4 +1,4 @@
-# Node 1 of a cluster of three on one machine, as scripts/cluster starts it.
+# Node 1 of a cluster of three on one machine, as the script "cluster" starts it.
 # All keys are explained in docs/configuration.md; an unknown key stops the node from starting.
 
 # Which of the members below this node is.
@@ -36,6 +36,9 @@ members:
   - id: n3
     raft: 127.0.0.1:7103
     client: 127.0.0.1:7403
+
+# error, warn, info or debug. A running node follows a change.
+# log-level: info
 
 # What clients may ask for. A session that is not kept alive for its TTL ends, and frees its locks.
 session:
