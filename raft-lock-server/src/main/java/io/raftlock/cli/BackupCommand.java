@@ -7,14 +7,10 @@ import io.raftlock.server.raft.storage.DurableFile;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -29,19 +25,18 @@ import java.util.concurrent.Callable;
 /** Saves the state of a running cluster in a file. */
 @Command(
         name = "backup",
-        description =
-                "Saves the state of the cluster in a file, from which \"restore\" can found a new one."
-                        + " Exits with 1 if no node leads.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Saves the state of the cluster in a file, from which \"restore\" can found a new one.",
+            "Exits with 1 if no node leads."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock backup locks.backup --force")
 final class BackupCommand implements Callable<Integer> {
     private static final String PART = ".part";
 
-    @Spec private @Nullable CommandSpec spec;
+    @Mixin private Output output = new Output();
 
-    @Mixin private @Nullable Targets targets;
-
-    @ArgGroup(exclusive = false)
-    private @Nullable UserOptions user;
+    @Mixin private @Nullable Cluster cluster;
 
     @Parameters(paramLabel = "FILE", description = "The file to write.")
     private @Nullable Path file;
@@ -76,21 +71,19 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Backup download(Path part) throws IOException, InterruptedException {
-        Targets nodes = Objects.requireNonNull(targets);
-        String secret = nodes.adminSecret(user);
+        Cluster nodes = Objects.requireNonNull(cluster);
+        String secret = nodes.adminSecret();
         Files.deleteIfExists(part);
         // Whoever reads the file could speak for the sessions in it.
-        try (NodeCalls calls = nodes.calls(user);
+        try (LeaderCalls leader = nodes.leader();
                 FileChannel out =
                         FileChannel.open(
                                 part,
                                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                                 PosixFilePermissions.asFileAttribute(
                                         PosixFilePermissions.fromString("rw-------")))) {
-            LeaderCalls leader =
-                    new LeaderCalls(
-                            calls, nodes.resolve().stream().map(Endpoint::address).toList());
-            new BackupDownload(leader, secret, new ProgressLines(line().getErr())).to(out);
+
+            new BackupDownload(leader, secret, new ProgressLines(output.err())).to(out);
             out.force(true);
         }
         try {
@@ -104,19 +97,18 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private void report(Backup written, long bytes) {
-        line().getOut()
-                .printf(
-                        "%s: cluster %s at %s, %d sessions, %d locks, %d bytes%n",
-                        file,
-                        written.cluster(),
-                        written.taken(),
-                        written.state().sessions().size(),
-                        written.state().locks().size(),
-                        bytes);
-        line().getOut().flush();
-    }
-
-    private CommandLine line() {
-        return Objects.requireNonNull(spec).commandLine();
+        int sessions = written.state().sessions().size();
+        int locks = written.state().locks().size();
+        output.print(
+                JsonText.object()
+                        .put("file", String.valueOf(file))
+                        .put("cluster", written.cluster())
+                        .put("taken", written.taken().toString())
+                        .put("sessions", sessions)
+                        .put("locks", locks)
+                        .put("bytes", bytes),
+                "%s: cluster %s at %s, %d sessions, %d locks, %d bytes"
+                        .formatted(
+                                file, written.cluster(), written.taken(), sessions, locks, bytes));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlock.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.tls.TrialAuthority;
@@ -8,13 +10,11 @@ import io.raftlock.tls.Identity;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,11 +30,12 @@ import java.util.regex.Pattern;
 /** Makes certificates for trials. */
 @Command(
         name = "certs",
-        description =
-                "Makes certificates for trials: an authority, unless the folder has one, and a"
-                        + " certificate and a key for each node and client. Whoever has ca.key can"
-                        + " make more.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Makes certificates for trials: an authority, unless the folder has one, and a certificate and a key for each node and client.",
+            "Whoever has ca.key can make more."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock certs --out tls n1=host1 n2=host2 n3=host3 --client billing")
 final class CertsCommand implements Callable<Integer> {
     private static final int MAX_DAYS = 3_650;
 
@@ -43,7 +44,9 @@ final class CertsCommand implements Callable<Integer> {
 
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-    @Spec private @Nullable CommandSpec spec;
+    private final ObjectNode written = JsonText.object();
+
+    @Mixin private Output output = new Output();
 
     @Option(
             names = "--out",
@@ -84,7 +87,9 @@ final class CertsCommand implements Callable<Integer> {
         }
         try {
             Files.createDirectories(out);
+            written.putArray("files");
             make(out);
+            output.printIfJson(written);
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "%s cannot be written: %s".formatted(out, failure));
@@ -151,9 +156,12 @@ final class CertsCommand implements Callable<Integer> {
         Path key = out.resolve(name + ".key");
         replace(key, TrialAuthority.keyPem(identity), "rw-------");
         replace(certificate, TrialAuthority.certificatePem(identity), "rw-r--r--");
-        PrintWriter text = Objects.requireNonNull(spec).commandLine().getOut();
-        text.printf("%s, %s%n", certificate, key);
-        text.flush();
+        output.prose().printf("%s, %s%n", certificate, key);
+        written.withArray("files")
+                .addObject()
+                .put("name", name)
+                .put("certificate", certificate.toString())
+                .put("key", key.toString());
     }
 
     /** A node may read the file meanwhile. */

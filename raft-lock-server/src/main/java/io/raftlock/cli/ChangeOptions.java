@@ -4,12 +4,9 @@ import io.raftlock.protocol.MembershipChange;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -17,8 +14,7 @@ import java.util.function.Function;
 
 /** The options that all commands have that change the members. */
 final class ChangeOptions {
-    @Spec(Spec.Target.MIXEE)
-    private @Nullable CommandSpec spec;
+    @Mixin private Output output = new Output();
 
     @Mixin private @Nullable Targets targets;
 
@@ -43,11 +39,11 @@ final class ChangeOptions {
     int run(Function<NamedMembers, MembershipChange> change) throws InterruptedException {
         Targets nodes = Objects.requireNonNull(targets);
         String secret = nodes.adminSecret(user);
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
+
         try (StatusProbe probe = new StatusProbe(nodes.calls(user))) {
             MemberSearch.Found before = new MemberSearch(probe).find(nodes.resolve());
             ChangeGoal goal = new ChangeGoal(change.apply(before.named()), before.named());
-            return new ChangeRun(probe, goal, line).run(before.report(), secret, wait);
+            return new ChangeRun(probe, goal, output).run(before.report(), secret, wait);
         }
     }
 }

@@ -1,11 +1,12 @@
 package io.raftlock.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,11 +25,12 @@ import java.util.stream.Collectors;
 /** Tells when the next node of a rolling restart may be stopped. */
 @Command(
         name = "check",
-        description =
-                "Exits with 0 if a node has caught up with the leader and a majority remains when"
-                        + " one more node stops; with 1 if no node leads, else with 6. For rolling"
-                        + " restarts: restart a node, wait for its check, go on with the next.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Tells whether the next node may be stopped.",
+            "Exits with 0 if a node has caught up with the leader and a majority remains when one more node stops; with 1 if no node leads, else with 6. For rolling restarts: restart a node, wait for its check, go on with the next."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock check n2 --wait 60s")
 final class CheckCommand implements Callable<Integer> {
     /** Between two reports. A node that keeps up catches up with the first one in this time. */
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -37,6 +39,8 @@ final class CheckCommand implements Callable<Integer> {
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(2);
 
     @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private Output output = new Output();
 
     @Mixin private @Nullable Targets targets;
 
@@ -52,10 +56,10 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
+
         Targets nodes = Objects.requireNonNull(targets);
         List<Endpoint> endpoints = nodes.resolve();
-        ProgressLines progress = new ProgressLines(line.getErr(), BETWEEN_REPORTS);
+        ProgressLines progress = new ProgressLines(output.err(), BETWEEN_REPORTS);
         long startNanos = System.nanoTime();
         try (StatusProbe probe = new StatusProbe(nodes.calls())) {
             StatusReport before = probe.ask(endpoints);
@@ -64,17 +68,26 @@ final class CheckCommand implements Callable<Integer> {
                 StatusReport now = probe.ask(endpoints);
                 Optional<String> obstacle = new Redundancy(before, now).obstacle(find(now));
                 if (obstacle.isEmpty()) {
-                    line.getOut().println(name + " has caught up, and one more node may stop");
+                    output.print(
+                            json(obstacle), name + " has caught up, and one more node may stop");
                     return ExitCode.OK;
                 }
                 if (System.nanoTime() - startNanos >= wait.toNanos()) {
                     progress.last(obstacle.get());
+                    output.printIfJson(json(obstacle));
                     return now.leader().isEmpty() ? ExitCode.NO_LEADER : ExitCode.NOT_REDUNDANT;
                 }
                 progress.show(obstacle.get());
                 before = now;
             }
         }
+    }
+
+    private ObjectNode json(Optional<String> obstacle) {
+        return JsonText.object()
+                .put("node", name)
+                .put("ok", obstacle.isEmpty())
+                .put("problem", obstacle.orElse(null));
     }
 
     private Answer find(StatusReport report) {

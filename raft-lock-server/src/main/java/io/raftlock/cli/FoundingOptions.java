@@ -1,5 +1,7 @@
 package io.raftlock.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
@@ -18,7 +20,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -27,9 +28,9 @@ import java.util.stream.Collectors;
 final class FoundingOptions {
     @Option(
             names = "--config",
-            required = true,
             paramLabel = "FILE",
-            description = "Configuration of the node that founds the new cluster.")
+            description =
+                    "Configuration of the node that founds the new cluster. Default: the variables RAFT_LOCK_NODE_ID and so on.")
     private @Nullable Path file;
 
     @Option(
@@ -50,7 +51,7 @@ final class FoundingOptions {
                     "--above: found %d, expected a token from 0 to %d"
                             .formatted(above, FirstState.MAX_BASE));
         }
-        return ConfigLoader.load(Objects.requireNonNull(file));
+        return ConfigLoader.load(file);
     }
 
     /** Returns what tokens start above. */
@@ -65,22 +66,24 @@ final class FoundingOptions {
     /**
      * Whether nothing is left to do, as an earlier attempt that was interrupted is finished now.
      */
-    static boolean isFinished(ServerConfig config, Founder founder, PrintWriter out) {
+    static boolean isFinished(ServerConfig config, Founder founder, Output output) {
         if (founder.wasInterrupted()) {
-            out.printf(
-                    "An earlier attempt had been interrupted, and is finished now. Node %s can start"
-                            + " with its new data in %s.%n",
-                    config.nodeId(), config.dataDir());
-            out.flush();
+            output.prose()
+                    .printf(
+                            "An earlier attempt had been interrupted, and is finished now. Node %s can start"
+                                    + " with its new data in %s.%n",
+                            config.nodeId(), config.dataDir());
+            output.printIfJson(json(config, "resumed"));
         }
         return founder.wasInterrupted();
     }
 
     /** Writes the new data directory, and says what to do next. */
     static void found(
-            ServerConfig config, Founder founder, Copy copy, long epochBase, PrintWriter out)
+            ServerConfig config, Founder founder, Copy copy, long epochBase, Output output)
             throws NodeStartException {
         Optional<Path> kept = founder.found(copy.state(), epochBase);
+        PrintWriter out = output.prose();
         out.printf(
                 "Node %s can start now, as the first member of a new cluster %s:%n",
                 config.nodeId(), config.cluster());
@@ -97,7 +100,19 @@ final class FoundingOptions {
                     "Start %s with empty data directories: they are added one after the other.%n",
                     others);
         }
-        out.flush();
+        output.printIfJson(
+                json(config, "founded")
+                        .put("oldDataDir", kept.map(Path::toString).orElse(null))
+                        .put("tokensAbove", Long.toString(epochBase))
+                        .put("graceMillis", FirstState.graceMillis(copy.state())));
+    }
+
+    private static ObjectNode json(ServerConfig config, String outcome) {
+        return JsonText.object()
+                .put("outcome", outcome)
+                .put("node", config.nodeId())
+                .put("cluster", config.cluster())
+                .put("dataDir", config.dataDir().toString());
     }
 
     private static String others(ServerConfig config) {

@@ -34,8 +34,12 @@ import java.util.concurrent.Callable;
 /** Asks the leader who holds a lock. */
 @Command(
         name = "holder",
-        description = "Shows who holds a lock, or that it is free. Exits with 1 if no node leads.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Shows who holds a lock, or that it is free.",
+            "Exits with 1 if no node leads."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock holder orders/42")
 final class HolderCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

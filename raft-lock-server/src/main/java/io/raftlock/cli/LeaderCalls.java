@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /** Sends requests to the leader, which any node names. For use by one thread. */
-final class LeaderCalls {
+final class LeaderCalls implements AutoCloseable {
     /** Longer than an election and the search for a node that a change needs. */
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
 
@@ -83,6 +83,32 @@ final class LeaderCalls {
                         + obstacles.entrySet().stream()
                                 .map(entry -> entry.getKey() + " " + entry.getValue())
                                 .collect(Collectors.joining(", ")));
+    }
+
+    /**
+     * Returns the leader's answer, which has to be of that type.
+     *
+     * @throws CommandException also if the leader refuses
+     */
+    <T extends Response> T ask(Request request, Class<T> expected) throws InterruptedException {
+        return expect(ask(request), expected);
+    }
+
+    static <T extends Response> T expect(Response answer, Class<T> expected) {
+        if (expected.isInstance(answer)) {
+            return expected.cast(answer);
+        }
+        throw new CommandException(
+                ExitCode.CANNOT_START,
+                answer instanceof Response.Refused refused
+                        ? refused.message()
+                        : "unexpected answer " + answer.kind());
+    }
+
+    /** Closes the calls that it was given. */
+    @Override
+    public void close() {
+        calls.close();
     }
 
     /** Asks the node at that address next, if there is one. */

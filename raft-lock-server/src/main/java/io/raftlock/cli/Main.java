@@ -7,37 +7,90 @@ import io.raftlock.server.wire.PeerResolver;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+
+import java.io.PrintWriter;
+import java.util.Map;
 
 /** The program {@code raft-lock}. */
 @Command(
         name = "raft-lock",
         description = "A distributed lock service on Raft, with fencing tokens.",
         mixinStandardHelpOptions = true,
+        footer = {
+            "  export RAFT_LOCK_ENDPOINTS=host1:7401,host2:7401,host3:7401",
+            "  raft-lock status                      is the cluster well?",
+            "  raft-lock run nightly -- ./report.sh  run a command under a lock",
+            "  raft-lock run --help                  each command has examples"
+        },
         versionProvider = Main.Version.class,
         subcommands = {
             ServerCommand.class,
             StatusCommand.class,
             CheckCommand.class,
             HolderCommand.class,
+            RunCommand.class,
             MembersCommand.class,
             UsersCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
-            CertsCommand.class
+            CertsCommand.class,
+            CompletionCommand.class
         })
 public final class Main {
+
+    private static final String LOG_PROPERTY = "logback.configurationFile";
 
     private Main() {}
 
     public static void main(String[] args) {
+        if (!isCommand("server", args) && System.getProperty(LOG_PROPERTY) == null) {
+            System.setProperty(LOG_PROPERTY, "io/raftlock/cli/logback.xml");
+        }
         PeerResolver.forgetSoon();
-        System.exit(commandLine().execute(args));
+        System.exit(commandLine(System.getenv(), args).execute(args));
     }
 
-    static CommandLine commandLine() {
-        return new CommandLine(new Main()).setExecutionExceptionHandler(Main::report);
+    /** Returns the program, set up to execute these arguments. */
+    static CommandLine commandLine(Map<String, String> environment, String... args) {
+        CommandLine program =
+                new CommandLine(new Main(), new Factory(environment))
+                        .setExecutionExceptionHandler(Main::report)
+                        .setParameterExceptionHandler(Main::reportUsage)
+                        // In "run x -- curl -d @file", the file is for curl to read.
+                        .setExpandAtFiles(!isCommand("run", args));
+        layOutHelp(program);
+        return program;
+    }
+
+    private static boolean isCommand(String name, String[] args) {
+        return args.length > 0 && args[0].equals(name);
+    }
+
+    private static void layOutHelp(CommandLine command) {
+        command.getCommandSpec()
+                .usageMessage()
+                .abbreviateSynopsis(true)
+                .footerHeading("%nExamples:%n");
+        command.getSubcommands().values().forEach(Main::layOutHelp);
+    }
+
+    /** The whole help would push the mistake off the screen. */
+    private static int reportUsage(ParameterException wrong, String[] args) {
+        CommandLine command = wrong.getCommandLine();
+        PrintWriter err = command.getErr();
+        err.println("raft-lock: " + wrong.getMessage());
+        boolean hasSuggested = CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+        if (hasSuggested || command.getSubcommands().isEmpty()) {
+            err.printf(
+                    "See \"%s --help\" for options and examples.%n",
+                    command.getCommandSpec().qualifiedName());
+        } else {
+            command.usage(err);
+        }
+        return ExitCode.CANNOT_START;
     }
 
     private static int report(Exception failure, CommandLine command, ParseResult parsed) {
@@ -52,6 +105,16 @@ public final class Main {
         command.getErr().println("raft-lock: internal error");
         failure.printStackTrace(command.getErr());
         return ExitCode.FATAL;
+    }
+
+    /** Makes commands and their options. */
+    private record Factory(Map<String, String> environment) implements CommandLine.IFactory {
+        @Override
+        public <K> K create(Class<K> type) throws Exception {
+            return type == Targets.class
+                    ? type.cast(new Targets(environment))
+                    : CommandLine.defaultFactory().create(type);
+        }
     }
 
     static final class Version implements IVersionProvider {

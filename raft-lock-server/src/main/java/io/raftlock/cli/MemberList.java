@@ -1,18 +1,14 @@
 package io.raftlock.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.Response.Member;
 
-import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Renders the members, for people and for programs. */
 record MemberList(NamedMembers members) {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     List<String> table() {
         TextTable table = new TextTable(List.of("ID", "RAFT", "CLIENT", "STATE"), List.of());
@@ -28,8 +24,8 @@ record MemberList(NamedMembers members) {
         return table.lines();
     }
 
-    String json() {
-        ObjectNode root = MAPPER.createObjectNode();
+    ObjectNode json() {
+        ObjectNode root = JsonText.object();
         root.put("version", members.version());
         root.putArray("members");
         for (Member member : members.entries()) {
@@ -39,10 +35,6 @@ record MemberList(NamedMembers members) {
             node.put("client", member.addresses().client());
             node.put("state", member.state().name());
         }
-        try {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return root;
     }
 }

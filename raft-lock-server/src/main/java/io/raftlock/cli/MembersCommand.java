@@ -12,23 +12,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.util.Objects;
 
 /** Shows and changes the members of a cluster, with a method for each command. */
 @Command(
         name = "members",
         description = "Shows and changes the members of a cluster.",
-        mixinStandardHelpOptions = true)
+        mixinStandardHelpOptions = true,
+        footer = {"  raft-lock members list", "  raft-lock members replace n2"})
 final class MembersCommand {
     private static final String ID = "Id of the member.";
-
-    @Spec private @Nullable CommandSpec spec;
 
     /** Where a node is reached. */
     static final class Addresses {
@@ -75,18 +71,16 @@ final class MembersCommand {
     @Command(
             name = "list",
             description = "Lists the members. Exits with 1 if no node tells them.",
-            mixinStandardHelpOptions = true)
-    int list(
-            @Mixin Targets targets,
-            @Option(names = "--json", description = "Print JSON instead of a table.") boolean json)
-            throws InterruptedException {
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock members list --json")
+    int list(@Mixin Targets targets, @Mixin Output output) throws InterruptedException {
+
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
             NamedMembers members = new MemberSearch(probe).find(targets.resolve()).named();
             MemberList list = new MemberList(members);
-            out.println(json ? list.json() : String.join(System.lineSeparator(), list.table()));
+            output.print(list.json(), list.table());
         }
-        out.flush();
+
         return ExitCode.OK;
     }
 
@@ -95,7 +89,8 @@ final class MembersCommand {
             description =
                     "Adds a node, which must run and have an empty data directory. It catches up"
                             + " first, and then gets a vote.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock members add n4 --raft host4:7101 --client host4:7401")
     int add(
             @Mixin ChangeOptions options,
             @Parameters(paramLabel = "ID", description = "Id of the new node.") String id,
@@ -107,7 +102,8 @@ final class MembersCommand {
     @Command(
             name = "remove",
             description = "Removes a member, or cancels that it is added. Its node ends.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock members remove n1")
     int remove(
             @Mixin ChangeOptions options,
             @Parameters(paramLabel = "ID", description = ID) String id)
@@ -120,7 +116,11 @@ final class MembersCommand {
             description =
                     "Replaces a member that has lost its disk by a node with an empty one: by"
                             + " itself, or by another node, which must run.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = {
+                "  raft-lock members replace n2",
+                "  raft-lock members replace n2 --by n4 --raft host4:7101 --client host4:7401"
+            })
     int replace(
             @Mixin ChangeOptions options,
             @Parameters(paramLabel = "ID", description = ID) String id,
@@ -135,7 +135,8 @@ final class MembersCommand {
     @Command(
             name = "update",
             description = "Gives a member other addresses. It keeps its data.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock members update n2 --client host5:7401")
     int update(
             @Mixin ChangeOptions options,
             @Parameters(paramLabel = "ID", description = ID) String id,

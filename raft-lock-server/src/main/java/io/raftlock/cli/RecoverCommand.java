@@ -10,12 +10,9 @@ import io.raftlock.server.raft.storage.SavedState;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,13 +29,14 @@ import java.util.stream.Stream;
 /** Founds a new cluster from the disk of one node, when a majority of the old one is lost. */
 @Command(
         name = "recover",
-        description =
-                "Founds a new cluster on this node from its own data, when a majority of the members"
-                        + " is lost for good. The node must not run. Shows what may be lost, and asks"
-                        + " before it changes anything.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Founds a new cluster on this node from its own data, when a majority of the members is lost for good.",
+            "The node must not run. Shows what may be lost, and asks before it changes anything."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock recover --config /etc/raft-lock/node.yaml")
 final class RecoverCommand implements Callable<Integer> {
-    @Spec private @Nullable CommandSpec spec;
+    @Mixin private Output output = new Output();
 
     @Mixin private @Nullable FoundingOptions options;
 
@@ -49,12 +47,12 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         FoundingOptions given = Objects.requireNonNull(options);
         ServerConfig config = given.load();
-        PrintWriter out = line().getOut();
+
         if (!Files.exists(config.dataDir())) {
             throw noData(config);
         }
         try (Founder founder = Founder.open(config)) {
-            if (FoundingOptions.isFinished(config, founder, out)) {
+            if (FoundingOptions.isFinished(config, founder, output)) {
                 return ExitCode.OK;
             }
             if (!founder.hasData()) {
@@ -65,12 +63,12 @@ final class RecoverCommand implements Callable<Integer> {
                     new FoundingOptions.Copy(
                             saved.state(), saved.state().highestToken(), saved.lastWritten());
             long epochBase = given.epochBase(copy);
-            describe(config, saved, out);
+            describe(config, saved, output.prose());
             if (!yes && !isConfirmed(config.cluster())) {
                 throw new CommandException(
                         ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
             }
-            FoundingOptions.found(config, founder, copy, epochBase, out);
+            FoundingOptions.found(config, founder, copy, epochBase, output);
             return ExitCode.OK;
         } catch (BackupException | NodeStartException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
@@ -114,7 +112,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private boolean isConfirmed(String cluster) {
-        PrintWriter err = line().getErr();
+        PrintWriter err = output.err();
         err.printf("Type the name of the cluster to go on: ");
         err.flush();
         try {
@@ -125,9 +123,5 @@ final class RecoverCommand implements Callable<Integer> {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-    }
-
-    private CommandLine line() {
-        return Objects.requireNonNull(spec).commandLine();
     }
 }

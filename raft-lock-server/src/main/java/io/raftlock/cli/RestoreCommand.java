@@ -11,12 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -24,13 +21,14 @@ import java.util.concurrent.Callable;
 /** Founds a new cluster from a backup, when all disks of the old one are lost. */
 @Command(
         name = "restore",
-        description =
-                "Founds a new cluster on this node from a backup. The node must not run, and its data"
-                        + " directory must be empty. For when no disk of the old cluster is left; see"
-                        + " \"recover\" if there is one.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Founds a new cluster on this node from a backup.",
+            "The node must not run, and its data directory must be empty. For when no disk of the old cluster is left; see \"recover\" if there is one."
+        },
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock restore locks.backup --config /etc/raft-lock/node.yaml")
 final class RestoreCommand implements Callable<Integer> {
-    @Spec private @Nullable CommandSpec spec;
+    @Mixin private Output output = new Output();
 
     @Mixin private @Nullable FoundingOptions options;
 
@@ -47,17 +45,18 @@ final class RestoreCommand implements Callable<Integer> {
                     new FoundingOptions.Copy(backup.state(), backup.highestToken(), backup.taken());
             long epochBase = given.epochBase(copy);
             try (Founder founder = Founder.open(config)) {
-                PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-                if (FoundingOptions.isFinished(config, founder, out)) {
+
+                if (FoundingOptions.isFinished(config, founder, output)) {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
-                out.printf(
-                        "The backup is of %s. Its %d sessions end, and its %d locks are free.%n",
-                        backup.taken(),
-                        backup.state().sessions().size(),
-                        backup.state().locks().size());
-                FoundingOptions.found(config, founder, copy, epochBase, out);
+                output.prose()
+                        .printf(
+                                "The backup is of %s. Its %d sessions end, and its %d locks are free.%n",
+                                backup.taken(),
+                                backup.state().sessions().size(),
+                                backup.state().locks().size());
+                FoundingOptions.found(config, founder, copy, epochBase, output);
                 return ExitCode.OK;
             }
         } catch (BackupException | NodeStartException refused) {

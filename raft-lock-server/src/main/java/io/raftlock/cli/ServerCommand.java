@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
 @Command(
         name = "server",
         description = "Runs a node until it is told to stop (SIGTERM).",
-        mixinStandardHelpOptions = true)
+        mixinStandardHelpOptions = true,
+        footer = "  raft-lock server --config /etc/raft-lock/node.yaml")
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
 
@@ -43,16 +44,14 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--config",
-            required = true,
             paramLabel = "FILE",
-            description = "The node's configuration.")
+            description =
+                    "The node's configuration. Default: the variables RAFT_LOCK_NODE_ID and so on.")
     private @Nullable Path config;
 
     @Override
     public Integer call() {
-        Path file = Objects.requireNonNull(config);
-        ServerConfig checked = ConfigLoader.load(file);
-        check(checked, file);
+        ServerConfig checked = configure();
         checked.warnings().forEach(LOG::warn);
         try {
             start(checked).awaitStop();
@@ -68,12 +67,22 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void check(ServerConfig config, Path file) {
+    private ServerConfig configure() {
+        ConfigLoader loader = ConfigLoader.of(config);
+        loader.misspelt(System.getenv().keySet()).forEach(LOG::warn);
+        ServerConfig checked = loader.config();
         try {
-            Preflight.check(config);
+            Preflight.check(checked);
         } catch (ConfigException wrong) {
-            throw wrong.in(file, 0);
+            throw loader.withSource(wrong);
         }
+        LogLevelWatch.start(config, loader.logLevel());
+        if (!loader.keysFromVariables().isEmpty()) {
+            LOG.info(
+                    "set by environment variables: {}",
+                    String.join(", ", loader.keysFromVariables()));
+        }
+        return checked;
     }
 
     private RaftLockServer start(ServerConfig checked) throws NodeStartException {

@@ -22,10 +22,15 @@ import java.util.concurrent.Callable;
 /** Shows the status of each node of a cluster. */
 @Command(
         name = "status",
-        description =
-                "Shows the status of each node. Exits with 0 if a node leads, 1 if none does, 4 if"
-                        + " replicas differ, and 5 if a node runs that is not a member.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Shows the status of each node.",
+            "Exits with 0 if a node leads, 1 if none does, 4 if replicas differ, and 5 if a node runs that is not a member."
+        },
+        mixinStandardHelpOptions = true,
+        footer = {
+            "  raft-lock status --endpoints host1:7401",
+            "  raft-lock status --wait 30s --json"
+        })
 final class StatusCommand implements Callable<Integer> {
     /** Between two requests to a node. */
     private static final Duration PAUSE = Duration.ofMillis(200);

@@ -1,21 +1,16 @@
 package io.raftlock.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Response.NodeStatus;
 
-import java.io.UncheckedIOException;
-
 /** Renders a report as JSON, for programs. */
 final class StatusJson {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private StatusJson() {}
 
     static String render(StatusReport report) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonText.object();
         LoggedMembers membership = report.membership();
         root.put("leader", report.leader().map(Leader::id).orElse(null));
         for (Answer answer : report.answers()) {
@@ -26,11 +21,7 @@ final class StatusJson {
         }
         membership.ofLeader().forEach(root.putArray("members")::add);
         report.differences().forEach(root.putArray("differences")::add);
-        try {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return JsonText.indented(root);
     }
 
     private static void write(Answer answer, ObjectNode node) {

@@ -21,6 +21,7 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -28,8 +29,9 @@ import java.util.Optional;
 final class Targets {
     private static final String SECRET_VARIABLE = "RAFT_LOCK_ADMIN_SECRET";
 
-    @ArgGroup(multiplicity = "1")
-    private @Nullable Nodes nodes;
+    private final Map<String, String> environment;
+
+    @ArgGroup private @Nullable Nodes nodes;
 
     @Option(
             names = "--ca",
@@ -51,6 +53,10 @@ final class Targets {
             description = "PEM file with the private key of the certificate.")
     private @Nullable Path key;
 
+    Targets(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
     /** Either addresses or a file that has them. */
     private static final class Nodes {
         @Option(
@@ -58,7 +64,8 @@ final class Targets {
                 split = ",",
                 paramLabel = "HOST:PORT",
                 converter = AddressConverter.class,
-                description = "Client addresses of the nodes, separated by commas.")
+                description =
+                        "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, else the file endpoints or node.yaml in /etc/raft-lock.")
         private @Nullable List<HostPort> endpoints;
 
         @Option(
@@ -68,18 +75,23 @@ final class Targets {
         private @Nullable Path config;
     }
 
-    private @Nullable Path config() {
-        return Objects.requireNonNull(nodes).config;
+    private NodeSource source() {
+        if (nodes == null) {
+            return NodeSource.find(environment);
+        }
+        return nodes.endpoints == null
+                ? new NodeSource.Configuration(Objects.requireNonNull(nodes.config))
+                : new NodeSource.Addresses(nodes.endpoints);
+    }
+
+    private Optional<NodeSource.Configuration> config() {
+        return source() instanceof NodeSource.Configuration found
+                ? Optional.of(found)
+                : Optional.empty();
     }
 
     List<Endpoint> resolve() {
-        List<HostPort> endpoints = Objects.requireNonNull(nodes).endpoints;
-        if (endpoints != null) {
-            return endpoints.stream().map(Endpoint::new).toList();
-        }
-        return ConfigLoader.loadMembers(Objects.requireNonNull(config())).stream()
-                .map(member -> new Endpoint(member.id(), member.client(), member.raft().toString()))
-                .toList();
+        return source().endpoints();
     }
 
     /**
@@ -139,8 +151,9 @@ final class Targets {
 
     /** Whether the nodes are asked without TLS, and no configuration says that this is meant. */
     boolean isExposureUnmeant() {
-        Path file = config();
-        return !isEncrypted() && (file == null || !ConfigLoader.loadInsecure(file));
+
+        return !isEncrypted()
+                && config().filter(found -> ConfigLoader.loadInsecure(found.file())).isEmpty();
     }
 
     private @Nullable Path trusted() {
@@ -148,8 +161,8 @@ final class Targets {
     }
 
     private Optional<Tls> configuredTls() {
-        Path file = config();
-        return file == null ? Optional.empty() : ConfigLoader.loadTls(file);
+
+        return config().flatMap(found -> ConfigLoader.loadTls(found.file()));
     }
 
     private Path requiredKey() {
@@ -166,27 +179,32 @@ final class Targets {
      * @throws CommandException if it is not set where it has to be
      */
     String adminSecret() {
-        Path config = config();
-        if (config == null) {
-            String secret = System.getenv(SECRET_VARIABLE);
-            if (secret == null) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START,
-                        "set the environment variable %s to the \"admin-secret\" of the nodes"
-                                .formatted(SECRET_VARIABLE));
-            }
-            return secret;
-        }
-        return ConfigLoader.loadAdminSecret(config)
+        return findSecret().orElseThrow(this::noSecret);
+    }
+
+    /**
+     * Returns the secret if there is one at hand, for requests that not all clusters ask it for.
+     */
+    String adminSecretIfAny(@Nullable UserOptions user) {
+        return user == null && certificate == null ? findSecret().orElse("") : "";
+    }
+
+    private Optional<String> findSecret() {
+        return config().flatMap(found -> ConfigLoader.loadAdminSecret(found.file()))
                 .map(AdminSecret::value)
-                .orElseThrow(
-                        () ->
-                                new CommandException(
-                                        ExitCode.CANNOT_START,
-                                        ("%s has no \"admin-secret\": set the same one in the"
-                                                        + " configuration of each node, and restart"
-                                                        + " them one after the other")
-                                                .formatted(config)));
+                .or(() -> Optional.ofNullable(environment.get(SECRET_VARIABLE)));
+    }
+
+    private CommandException noSecret() {
+        Path config = config().map(NodeSource.Configuration::file).orElse(null);
+        return new CommandException(
+                ExitCode.CANNOT_START,
+                config == null
+                        ? "set the environment variable %s to the \"admin-secret\" of the nodes"
+                                .formatted(SECRET_VARIABLE)
+                        : ("%s has no \"admin-secret\": set the same one in the configuration"
+                                        + " of each node, and restart them one after the other")
+                                .formatted(config));
     }
 
     static final class AddressConverter implements ITypeConverter<HostPort> {

@@ -1,21 +1,17 @@
 package io.raftlock.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Response.User;
 import io.raftlock.protocol.Right;
 import io.raftlock.server.config.PrintableText;
 
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Renders the users and their rights, for people and for programs. */
 record UserList(List<User> users) {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     List<String> table() {
         if (users.isEmpty()) {
@@ -28,8 +24,8 @@ record UserList(List<User> users) {
         return table.lines();
     }
 
-    String json() {
-        ObjectNode root = MAPPER.createObjectNode();
+    ObjectNode json() {
+        ObjectNode root = JsonText.object();
         root.putArray("users");
         for (User user : users) {
             ObjectNode node = root.withArray("users").addObject();
@@ -43,11 +39,7 @@ record UserList(List<User> users) {
                         .put("prefix", right.prefix());
             }
         }
-        try {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return root;
     }
 
     private static String shown(User user) {

@@ -1,5 +1,7 @@
 package io.raftlock.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -10,14 +12,10 @@ import io.raftlock.server.config.PrintableText;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -29,12 +27,14 @@ import java.util.Objects;
 @Command(
         name = "users",
         description = {
-            "Shows and changes who may use the cluster. While it has no users, everybody may.",
-            "",
+            "Shows and changes who may use the cluster.",
+            "While it has no users, everybody may."
+        },
+        mixinStandardHelpOptions = true,
+        footer = {
             "  raft-lock users add billing > billing.secret",
             "  raft-lock users grant billing acquire orders/"
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class UsersCommand {
     private static final int SECRET_BYTES = 32;
     private static final String NAME = "Name of the user; \"anyone\" is who shows no credentials.";
@@ -81,73 +81,44 @@ final class UsersCommand {
 
     /** The options of all these commands: which cluster, and as whom. */
     static final class Leader {
-        @Spec(Spec.Target.MIXEE)
-        private @Nullable CommandSpec spec;
+        @Mixin private Output output = new Output();
 
-        @Mixin private @Nullable Targets targets;
-
-        @ArgGroup(exclusive = false)
-        private @Nullable UserOptions user;
-
-        private CommandLine line() {
-            return Objects.requireNonNull(spec).commandLine();
-        }
+        @Mixin private @Nullable Cluster cluster;
 
         /** Has the leader make the change, or says why it does not. */
         private void change(UserChange change) throws InterruptedException {
-            Targets nodes = Objects.requireNonNull(targets);
-            String secret = nodes.adminSecret(user);
-            try (NodeCalls calls = nodes.calls(user)) {
-                ask(calls, nodes, new Request.ChangeUser(secret, change), Response.Done.class);
+            Cluster nodes = Objects.requireNonNull(cluster);
+            String secret = nodes.adminSecret();
+            try (LeaderCalls calls = nodes.leader()) {
+                calls.ask(new Request.ChangeUser(secret, change), Response.Done.class);
             }
         }
 
         private List<Response.User> list() throws InterruptedException {
-            Targets nodes = Objects.requireNonNull(targets);
-            String secret = nodes.adminSecret(user);
+            Cluster nodes = Objects.requireNonNull(cluster);
+            String secret = nodes.adminSecret();
             List<Response.User> all = new ArrayList<>();
-            try (NodeCalls calls = nodes.calls(user)) {
+            try (LeaderCalls calls = nodes.leader()) {
                 List<Response.User> next;
                 do {
                     String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
                     Request request = new Request.ListUsers(secret, after);
-                    next = ask(calls, nodes, request, Response.Users.class).users();
+                    next = calls.ask(request, Response.Users.class).users();
                     all.addAll(next);
                 } while (!next.isEmpty());
             }
             return all;
-        }
-
-        private static <T extends Response> T ask(
-                NodeCalls calls, Targets nodes, Request request, Class<T> expected)
-                throws InterruptedException {
-            LeaderCalls leader =
-                    new LeaderCalls(
-                            calls, nodes.resolve().stream().map(Endpoint::address).toList());
-            Response answer = leader.ask(request);
-            if (expected.isInstance(answer)) {
-                return expected.cast(answer);
-            }
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    answer instanceof Response.Refused refused
-                            ? refused.message()
-                            : "unexpected answer " + answer.kind());
         }
     }
 
     @Command(
             name = "list",
             description = "Lists the users and their rights.",
-            mixinStandardHelpOptions = true)
-    int list(
-            @Mixin Leader leader,
-            @Option(names = "--json", description = "Print JSON instead of a table.") boolean json)
-            throws InterruptedException {
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock users list --user ops --secret-file ops.secret")
+    int list(@Mixin Leader leader) throws InterruptedException {
         UserList list = new UserList(leader.list());
-        leader.line()
-                .getOut()
-                .println(json ? list.json() : String.join(System.lineSeparator(), list.table()));
+        leader.output.print(list.json(), list.table());
         return ExitCode.OK;
     }
 
@@ -156,7 +127,8 @@ final class UsersCommand {
             description =
                     "Adds a user and prints its secret, which is not shown again. The first user"
                             + " may administer the cluster; others need rights.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock users add billing > billing.secret")
     int add(
             @Mixin Leader leader,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -170,7 +142,7 @@ final class UsersCommand {
         boolean hasSecret = !isCertified && !name.equals("anyone");
         String secret = hasSecret ? newSecret() : "";
         leader.change(new UserChange.Add(name, hasSecret ? Login.hash(secret) : ""));
-        return show(leader, "added " + PrintableText.quoted(name), secret);
+        return show(leader, "added", name, secret);
     }
 
     @Command(
@@ -178,22 +150,25 @@ final class UsersCommand {
             description =
                     "Gives a user a new secret and prints it. The old one is of no use any more,"
                             + " and the sessions of the user end.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock users renew billing > billing.secret")
     int renew(
             @Mixin Leader leader, @Parameters(paramLabel = "NAME", description = NAME) String name)
             throws InterruptedException {
         String secret = newSecret();
         leader.change(new UserChange.Renew(name, Login.hash(secret)));
-        return show(leader, "renewed the secret of " + PrintableText.quoted(name), secret);
+        return show(leader, "renewed the secret of", name, secret);
     }
 
     /** The secret alone goes to the output, so that it can be sent into a file. */
-    private static int show(Leader leader, String done, String secret) {
+    private static int show(Leader leader, String verb, String name, String secret) {
+        String done = verb + " " + PrintableText.quoted(name);
+        ObjectNode json = JsonText.object().put("user", name);
         if (secret.isEmpty()) {
-            leader.line().getOut().println(done);
+            leader.output.print(json, done);
         } else {
-            leader.line().getErr().println(done + "; keep the secret, it is not shown again:");
-            leader.line().getOut().println(secret);
+            leader.output.err().println(done + "; keep the secret, it is not shown again:");
+            leader.output.print(json.put("secret", secret), secret);
         }
         return ExitCode.OK;
     }
@@ -207,15 +182,23 @@ final class UsersCommand {
     @Command(
             name = "remove",
             description = "Removes a user, which ends its sessions and frees their locks.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock users remove billing")
     int remove(
             @Mixin Leader leader, @Parameters(paramLabel = "NAME", description = NAME) String name)
             throws InterruptedException {
         leader.change(new UserChange.Remove(name));
-        return show(leader, "removed " + PrintableText.quoted(name), "");
+        return show(leader, "removed", name, "");
     }
 
-    @Command(name = "grant", description = "Gives a user a right.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "grant",
+            description = "Gives a user a right.",
+            mixinStandardHelpOptions = true,
+            footer = {
+                "  raft-lock users grant billing acquire orders/",
+                "  raft-lock users grant anyone inspect"
+            })
     int grant(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {
         leader.change(new UserChange.Grant(its.name, its.right()));
         return showRights(leader, its.name);
@@ -225,7 +208,8 @@ final class UsersCommand {
             name = "revoke",
             description =
                     "Takes a right from a user. What it holds, it keeps until it releases it.",
-            mixinStandardHelpOptions = true)
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock users revoke billing acquire orders/")
     int revoke(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {
         leader.change(new UserChange.Revoke(its.name, its.right()));
         return showRights(leader, its.name);
@@ -237,11 +221,11 @@ final class UsersCommand {
                 .filter(user -> user.name().equals(name))
                 .forEach(
                         user ->
-                                leader.line()
-                                        .getOut()
-                                        .printf(
-                                                "%s may %s%n",
-                                                PrintableText.quoted(name), UserList.rights(user)));
+                                leader.output.print(
+                                        new UserList(List.of(user)).json(),
+                                        PrintableText.quoted(name)
+                                                + " may "
+                                                + UserList.rights(user)));
         return ExitCode.OK;
     }
 }

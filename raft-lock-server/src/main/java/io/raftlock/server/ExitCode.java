@@ -5,7 +5,7 @@ public final class ExitCode {
     /** Done, or stopped as asked. */
     public static final int OK = 0;
 
-    /** {@code status}, {@code check}, {@code holder}: no node leads. */
+    /** No node leads. */
     public static final int NO_LEADER = 1;
 
     /** Wrong arguments or configuration, or the node cannot start. Nothing was changed. */
@@ -26,8 +26,17 @@ public final class ExitCode {
     /** {@code members}: the change goes on, but was not finished in the time to wait for it. */
     public static final int NOT_FINISHED = 8;
 
+    /** {@code run}: the cluster does not answer, so the command was not run. */
+    public static final int UNAVAILABLE = 69;
+
     /** The node could not go on (a failing disk, a broken invariant) and ended at once. */
     public static final int FATAL = 70;
+
+    /** {@code run}: the lock was taken for all the time to wait, so the command was not run. */
+    public static final int NOT_ACQUIRED = 75;
+
+    /** {@code run}: the command could not keep the lock, and may not have finished its work. */
+    public static final int LOCK_LOST = 76;
 
     private ExitCode() {}
 }

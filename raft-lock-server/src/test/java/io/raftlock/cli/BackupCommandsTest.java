@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The commands {@code backup}, {@code restore} and {@code recover}. */
@@ -200,7 +201,7 @@ class BackupCommandsTest {
     private int run(String... args) {
         out = new StringWriter();
         err = new StringWriter();
-        CommandLine main = Main.commandLine();
+        CommandLine main = Main.commandLine(Map.of());
         main.setOut(new PrintWriter(out, true));
         main.setErr(new PrintWriter(err, true));
         return main.execute(args);

@@ -1,18 +1,34 @@
 package io.raftlock.cli;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import picocli.CommandLine;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The program in this process, with what it has printed. */
 final class CapturedProgram {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
+    /** Never that of the machine, which may name a real cluster. */
+    private final Map<String, String> environment =
+            new HashMap<>(Map.of(NodeSource.FOLDER_VARIABLE, "target/no-configuration"));
+
+    CapturedProgram with(String variable, Object value) {
+        environment.put(variable, value.toString());
+        return this;
+    }
+
     /** Returns the exit code. */
     int run(String... args) {
-        CommandLine main = Main.commandLine();
+        CommandLine main = Main.commandLine(environment, args);
         main.setOut(new PrintWriter(out, true));
         main.setErr(new PrintWriter(err, true));
         return main.execute(args);
@@ -20,6 +36,12 @@ final class CapturedProgram {
 
     String out() {
         return out.toString();
+    }
+
+    JsonNode json() throws IOException {
+        return new ObjectMapper()
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readTree(out());
     }
 
     String err() {

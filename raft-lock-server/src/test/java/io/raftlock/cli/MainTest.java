@@ -49,7 +49,7 @@ class MainTest {
     @Test
     void theServerNeedsAConfiguration() {
         assertThat(program.run("server")).isEqualTo(2);
-        assertThat(program.err()).contains("Missing required option: '--config=FILE'");
+        assertThat(program.err()).contains("--config: missing");
     }
 
     @Test

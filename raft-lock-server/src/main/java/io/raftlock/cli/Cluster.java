@@ -1,0 +1,59 @@
+package io.raftlock.cli;
+
+import io.raftlock.client.Credentials;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.protocol.Login;
+import io.raftlock.server.config.HostPort;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
+
+import java.util.List;
+import java.util.Objects;
+
+/** The options that say which cluster to ask, and as whom. */
+final class Cluster {
+    @Mixin private @Nullable Targets targets;
+
+    @ArgGroup(exclusive = false)
+    private @Nullable UserOptions user;
+
+    private Targets targets() {
+        return Objects.requireNonNull(targets);
+    }
+
+    String adminSecret() {
+        return targets().adminSecret(user);
+    }
+
+    String adminSecretIfAny() {
+        return targets().adminSecretIfAny(user);
+    }
+
+    /** Returns new connections to whichever node leads. */
+    LeaderCalls leader() {
+        List<HostPort> nodes = addresses();
+        return new LeaderCalls(targets().calls(user), nodes);
+    }
+
+    /** Returns a client that knows the nodes, the user, and how to encrypt. */
+    RaftLockClient.Builder client() {
+        RaftLockClient.Builder builder =
+                RaftLockClient.builder()
+                        .endpoints(
+                                addresses().stream()
+                                        .map(HostPort::toString)
+                                        .toArray(String[]::new));
+        targets().tls().ifPresent(builder::tls);
+        Login login = UserOptions.loginOf(user);
+        return login == null
+                ? builder
+                : builder.credentials(new Credentials(login.user(), login.secret()));
+    }
+
+    private List<HostPort> addresses() {
+        return targets().resolve().stream().map(Endpoint::address).toList();
+    }
+}

@@ -1,0 +1,42 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import java.io.UncheckedIOException;
+
+/** Writes JSON in ASCII, so that it is the same in every locale. */
+final class JsonText {
+    private JsonText() {}
+
+    /** Loaded only when JSON is printed: that takes a good part of the time of a command. */
+    private static final class Lazy {
+        static final ObjectWriter WRITER =
+                new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    }
+
+    static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    static String line(JsonNode json) {
+        return write(Lazy.WRITER, json);
+    }
+
+    static String indented(JsonNode json) {
+        return write(Lazy.WRITER.withDefaultPrettyPrinter(), json);
+    }
+
+    private static String write(ObjectWriter writer, JsonNode json) {
+        try {
+            return writer.writeValueAsString(json);
+        } catch (JsonProcessingException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.server.ExitCode;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Checks the name of a lock before anything is sent. */
+final class LockNameConverter implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+        try {
+            requireDecoded(text);
+            LockName unused = new LockName(text);
+            return text;
+        } catch (IllegalArgumentException | CommandException wrong) {
+            throw new TypeConversionException(wrong.getMessage());
+        }
+    }
+
+    /** The JVM replaces bytes that its locale lacks, which would name another lock or file. */
+    static void requireDecoded(String argument) {
+        if (argument.indexOf('\uFFFD') >= 0) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "an argument has bytes that are no text in this locale: use UTF-8, and set LC_ALL=C.UTF-8");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Objects;
+
+/** The option that chooses between text and JSON, and where a command prints. */
+final class Output {
+    @Spec private @Nullable CommandSpec spec;
+
+    @Option(names = "--json", description = "Print JSON instead of text.")
+    private boolean isJson;
+
+    boolean isJson() {
+        return isJson;
+    }
+
+    void print(ObjectNode json, String text) {
+        print(json, List.of(text));
+    }
+
+    /** Prints the result in the form that was asked for. */
+    void print(ObjectNode json, List<String> text) {
+        if (isJson) {
+            out().println(JsonText.indented(json));
+        } else {
+            text.forEach(out()::println);
+        }
+    }
+
+    /** Prints a result that people are told in other ways. */
+    void printIfJson(ObjectNode json) {
+        print(json, List.of());
+    }
+
+    /** Returns where explanations go that are needed beside JSON too. */
+    PrintWriter prose() {
+        return isJson ? err() : out();
+    }
+
+    PrintWriter out() {
+        return Objects.requireNonNull(spec).commandLine().getOut();
+    }
+
+    PrintWriter err() {
+        return Objects.requireNonNull(spec).commandLine().getErr();
+    }
+}

@@ -1,0 +1,149 @@
+package io.raftlock.cli;
+
+import io.raftlock.cli.run.LockedRun;
+import io.raftlock.cli.run.RunListener;
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.LockException;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.DurationText;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+
+/** Runs a command under a lock. */
+@Command(
+        name = "run",
+        description = {
+            "Runs a command under a lock.",
+            "The fencing token is in RAFT_LOCK_TOKEN. The command and all its processes end before the lock can pass on. Exits with the code of the command; with 75 if the lock was not acquired, 76 if it was lost, and 69 if the cluster does not answer."
+        },
+        showEndOfOptionsDelimiterInUsageHelp = true,
+        customSynopsis = "raft-lock run [OPTIONS] LOCK -- COMMAND...",
+        footer = {
+            "  raft-lock run deploy --wait 10m -- ./deploy.sh production",
+            "  raft-lock run nightly --wait 0s --min-hold 5m -- ./report.sh",
+            "  raft-lock run orders -- sh -c './store --token $RAFT_LOCK_TOKEN'"
+        },
+        mixinStandardHelpOptions = true)
+final class RunCommand implements Callable<Integer> {
+    /** Several elections. */
+    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
+
+    /** A tenth of it is left for processes to die. */
+    private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private @Nullable Cluster cluster;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "LOCK",
+            converter = LockNameConverter.class,
+            description = "Name of the lock.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments. No shell reads them.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = StatusCommand.TimeConverter.class,
+            description = "How long to wait for the lock; 0s for not at all. Default: no limit.")
+    private @Nullable Duration wait;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = StatusCommand.TimeConverter.class,
+            description =
+                    "How long the lock outlasts a dead machine (default: 10s). A longer time lets the command survive longer outages.")
+    private Duration ttl = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--min-hold",
+            paramLabel = "TIME",
+            converter = StatusCommand.TimeConverter.class,
+            description = "Keep the lock taken for this long, even if the command ends sooner.")
+    private Duration minHold = Duration.ZERO;
+
+    @Option(
+            names = "--metadata",
+            paramLabel = "TEXT",
+            description = "Shown to those who look at the lock. Default: the name of the program.")
+    private @Nullable String metadata;
+
+    @Option(names = "--json", description = "Report events as lines of JSON on the standard error.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        check(line.getParseResult().originalArgs());
+        RunListener report = new RunReport(name, json, line.getErr());
+        try (RaftLockClient client =
+                Objects.requireNonNull(cluster)
+                        .client()
+                        .clientName("raft-lock run")
+                        .sessionTtl(ttl)
+                        .requestTimeout(SEARCH_LIMIT)
+                        .build()) {
+            return new LockedRun(client.lock(name), options(), ttl, report).run(command, wait);
+        } catch (LockRefusedException | IllegalArgumentException wrong) {
+            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
+        } catch (LockException unavailable) {
+            throw new CommandException(
+                    ExitCode.UNAVAILABLE, "the command was not run: " + unavailable.getMessage());
+        } catch (IOException failure) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "cannot run a command (%s): that takes Linux, with bash and setsid on the PATH"
+                            .formatted(failure.getMessage()));
+        }
+    }
+
+    private void check(List<String> typed) {
+        // Without it, an option of the command could be taken for one of ours.
+        int delimiter = typed.indexOf("--");
+        if (delimiter < 0 || delimiter >= typed.size() - command.size()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "expected -- between the lock and the command, as in: raft-lock run nightly -- ./report.sh");
+        }
+        if (ttl.compareTo(SHORTEST_TTL) < 0) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--ttl: found %s, expected at least %s"
+                            .formatted(
+                                    DurationText.format(ttl), DurationText.format(SHORTEST_TTL)));
+        }
+        command.forEach(LockNameConverter::requireDecoded);
+    }
+
+    private AcquireOptions options() {
+        // Not the arguments, which may be secret.
+        AcquireOptions options =
+                AcquireOptions.defaults().metadata(metadata == null ? command.get(0) : metadata);
+        return minHold.isZero() ? options : options.minHold(minHold);
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.cli.run.RunListener;
+import io.raftlock.client.FencingToken;
+import io.raftlock.server.config.PrintableText;
+
+import java.io.PrintWriter;
+import java.util.function.Consumer;
+
+/** Reports on a command under a lock: every event to programs, and only trouble to people. */
+record RunReport(String lock, boolean isJson, PrintWriter err) implements RunListener {
+    @Override
+    public void waiting() {
+        say("waiting for " + PrintableText.quoted(lock));
+        event("waiting", json -> {});
+    }
+
+    @Override
+    public void started(FencingToken token, long pid) {
+        event("started", json -> json.put("token", Long.toString(token.value())).put("pid", pid));
+    }
+
+    @Override
+    public void losing(String why) {
+        say(
+                "the command is ended, as it cannot keep %s: %s"
+                        .formatted(PrintableText.quoted(lock), why));
+        event("lost", json -> json.put("reason", why));
+    }
+
+    @Override
+    public void notAcquired() {
+        say(
+                "the command was not run, as %s is taken: \"raft-lock lock\" shows by whom"
+                        .formatted(PrintableText.quoted(lock)));
+        event("not-acquired", json -> {});
+    }
+
+    @Override
+    public void ended(int exitCode) {
+        event("ended", json -> json.put("exitCode", exitCode));
+    }
+
+    private void say(String sentence) {
+        if (!isJson) {
+            err.println("raft-lock: " + sentence);
+        }
+    }
+
+    private void event(String name, Consumer<ObjectNode> details) {
+        if (isJson) {
+            ObjectNode json = JsonText.object().put("event", name).put("lock", lock);
+            details.accept(json);
+            err.println(JsonText.line(json));
+        }
+    }
+}
