@@ -58,8 +58,10 @@
     <jctools.version>4.0.5</jctools.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jraft.version>1.4.1</jraft.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <logback.version>1.5.38</logback.version>
     <mariadb-client.version>3.5.11</mariadb-client.version>
     <maven.compiler.release>17</maven.compiler.release>
@@ -299,6 +301,20 @@
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
           </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.7.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.vafer</groupId>
+          <artifactId>jdeb</artifactId>
+          <version>1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -15,6 +15,7 @@ record ConfigFile(
         @Nullable String clientAddress,
         @Nullable String adminAddress,
         @Nullable String apiAddress,
+        @Nullable List<@Nullable String> apiHosts,
         @Nullable String adminSecret,
         @Nullable List<@Nullable MemberEntry> members,
         @Nullable SessionEntry session,

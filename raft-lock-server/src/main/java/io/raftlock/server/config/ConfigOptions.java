@@ -48,6 +48,7 @@ public final class ConfigOptions {
                 value("client-address"),
                 value("admin-address"),
                 value("api-address"),
+                list("api-hosts"),
                 value("admin-secret"),
                 members(),
                 new SessionEntry(value("session.min-ttl"), value("session.max-ttl")),
@@ -80,6 +81,11 @@ public final class ConfigOptions {
                     new MemberEntry(value(key + "id"), value(key + "raft"), value(key + "client")));
         }
         return members;
+    }
+
+    private @Nullable List<@Nullable String> list(String key) {
+        String text = value(key);
+        return text == null ? null : new ArrayList<@Nullable String>(ValueText.items(text));
     }
 
     private @Nullable String value(String key) {

@@ -66,6 +66,7 @@ final class ConfigValues {
                 optional("client-address", found.clientAddress(), HostPort::parse, self.client()),
                 address("admin-address", found.adminAddress()),
                 address("api-address", found.apiAddress()),
+                apiHosts(found.apiHosts()),
                 adminSecret(found),
                 members,
                 sessionTtls(found.session()),
@@ -77,6 +78,21 @@ final class ConfigValues {
 
     private Optional<HostPort> address(String key, @Nullable String found) {
         return Optional.ofNullable(found).map(text -> convert(key, text, HostPort::parse));
+    }
+
+    private List<String> apiHosts(@Nullable List<@Nullable String> entries) {
+        List<String> hosts = new ArrayList<>();
+        if (entries != null) {
+            for (String entry : entries) {
+                hosts.add(
+                        required(
+                                "api-hosts[" + hosts.size() + "]",
+                                entry,
+                                "a host name",
+                                HostPort::parseHost));
+            }
+        }
+        return hosts;
     }
 
     Optional<LogLevel> logLevel(ConfigFile found) {

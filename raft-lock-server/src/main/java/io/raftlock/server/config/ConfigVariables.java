@@ -72,7 +72,7 @@ final class ConfigVariables {
                 : Stream.of(key);
     }
 
-    /** Returns the variable for a key. All that is about members has the same one. */
+    /** Returns the variable for a key. All entries of a list have the same one. */
     static String nameOf(String key) {
         return PREFIX + withoutIndex(key).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
     }
@@ -99,7 +99,7 @@ final class ConfigVariables {
         ObjectNode all = inFile.deepCopy();
         values.forEach(
                 (key, text) -> {
-                    JsonNode value = mapper.valueToTree(key.equals(MEMBERS) ? members(text) : text);
+                    JsonNode value = mapper.valueToTree(valueOf(key, text));
                     int dot = key.indexOf('.');
                     ObjectNode parent =
                             dot < 0 ? all : all.withObjectProperty(key.substring(0, dot));
@@ -108,9 +108,17 @@ final class ConfigVariables {
         return mapper.convertValue(all, ConfigFile.class);
     }
 
+    private static Object valueOf(String key, String text) {
+        return switch (key) {
+            case MEMBERS -> members(text);
+            case "api-hosts" -> ValueText.items(text);
+            default -> text;
+        };
+    }
+
     private static List<MemberEntry> members(String text) {
         List<MemberEntry> members = new ArrayList<>();
-        for (String member : text.strip().split("[,\\s]+", 0)) {
+        for (String member : ValueText.items(text)) {
             Matcher parts = MEMBER.matcher(member);
             if (!parts.matches()) {
                 throw new ConfigException(

@@ -24,15 +24,21 @@ public record HostPort(String host, int port) {
      * @throws IllegalArgumentException if the host has no valid form or the port is out of range
      */
     public HostPort {
-        host = host.toLowerCase(Locale.ROOT);
-        if (!HOST_FORM.matcher(host).matches() || host.length() > MAX_HOST_LENGTH) {
-            throw new IllegalArgumentException(
-                    "found host \"%s\", expected a host name or an IP address".formatted(host));
-        }
+        host = parseHost(host);
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "found port %d, expected a port from 1 to %d".formatted(port, MAX_PORT));
         }
+    }
+
+    /** Checks a host without a port, and returns it in lower case. */
+    static String parseHost(String text) {
+        String host = text.toLowerCase(Locale.ROOT);
+        if (!HOST_FORM.matcher(host).matches() || host.length() > MAX_HOST_LENGTH) {
+            throw new IllegalArgumentException(
+                    "found host \"%s\", expected a host name or an IP address".formatted(host));
+        }
+        return host;
     }
 
     /**

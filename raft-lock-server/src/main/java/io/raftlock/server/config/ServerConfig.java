@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param clientAddress where this node listens to clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
  * @param apiAddress where this node serves the HTTP API and the console, if at all
+ * @param apiHosts further names by which callers without TLS may address the API, in lower case
  * @param adminSecret without which nobody can change the cluster or read a backup
  * @param tls on all ports, if at all
  * @param insecure whether it is meant that others can reach this node without TLS
@@ -38,6 +39,7 @@ public record ServerConfig(
         HostPort clientAddress,
         Optional<HostPort> adminAddress,
         Optional<HostPort> apiAddress,
+        List<String> apiHosts,
         Optional<AdminSecret> adminSecret,
         List<Member> members,
         SessionTtls session,
@@ -53,6 +55,7 @@ public record ServerConfig(
 
     public ServerConfig {
         members = List.copyOf(members);
+        apiHosts = List.copyOf(apiHosts);
         if (!CLUSTER.matcher(cluster).matches()) {
             throw new ConfigException(
                     "cluster",
@@ -102,6 +105,7 @@ public record ServerConfig(
                 clientAddress,
                 adminAddress,
                 Optional.empty(),
+                List.of(),
                 adminSecret,
                 members,
                 session,

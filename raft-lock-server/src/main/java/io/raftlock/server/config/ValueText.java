@@ -2,6 +2,7 @@ package io.raftlock.server.config;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -60,6 +61,11 @@ final class ValueText {
                             .formatted(variable.group(), variable.group(1)));
         }
         return value;
+    }
+
+    /** Splits a list that is given as one text, with commas or blanks. */
+    static List<String> items(String text) {
+        return List.of(text.strip().split("[,\\s]+", 0));
     }
 
     /** Returns the text without blanks around it, including invisible characters. */

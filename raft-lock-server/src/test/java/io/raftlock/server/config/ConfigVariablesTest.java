@@ -55,6 +55,7 @@ class ConfigVariablesTest {
                 client-address: 0.0.0.0:2
                 admin-address: a:3
                 api-address: a:4
+                api-hosts: [a.example, b]
                 admin-secret: long-enough
                 limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7}
                 snapshot: {interval: 8s, margin: 9}
@@ -69,7 +70,7 @@ class ConfigVariablesTest {
                 API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
-                TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG
+                TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG API_HOSTS=A.example,b
                 """);
 
         assertThat(withoutFile().config()).isEqualTo(expected);
@@ -132,6 +133,7 @@ class ConfigVariablesTest {
                     MEMBERS=a:1,b:1   | RAFT_LOCK_MEMBERS: members: found "a:1", expected ID=RAFT/CLIENT
                     MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
                     API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which is an address
+                    API_HOSTS=a,b:80  | RAFT_LOCK_API_HOSTS: api-hosts[1]: found host "b:80"
                     LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn
                     """)
     void aWrongValueIsNamedWithItsVariable(String variable, String message) {
