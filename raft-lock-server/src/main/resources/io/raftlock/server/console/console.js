@@ -1,0 +1,178 @@
+// Shows the page that the address names, and keeps it up to date.
+//
+// A page has title(parameters), load(parameters) and render(loaded, parameters, caller). It may have
+// frame(content, node), for what it can show without a leader.
+
+import { get, isSignedIn, query, signOut } from './api.js';
+import { act, askToSignIn, signInButton } from './dialogs.js';
+import { byId, show } from './dom.js';
+import { sentence, timeOfDay } from './format.js';
+import { graph } from './graph.js';
+import { lock, locks } from './locks.js';
+import { allClear, overview, trouble } from './overview.js';
+import { banner, card, empty, pager } from './parts.js';
+import { moveCursor } from './plot.js';
+import { sessions } from './sessions.js';
+
+const REFRESH_MILLIS = 2_000;
+const HISTORY_MILLIS = 15 * 60_000;
+const PAGES = new Map(Object.entries({ locks, lock, sessions, graph }));
+
+let route;
+let isPaused = false;
+
+/** Keeps the last answer to a question, and why there is no newer one. */
+class Feed {
+    value = null;
+    failure = null;
+    updatedMillis = 0;
+    #ask;
+    #round = 0;
+    #timer;
+
+    constructor(ask) {
+        this.#ask = ask;
+    }
+
+    /** Asks now, and from then on at intervals. An answer that is under way is dropped. */
+    async refresh() {
+        const round = this.stop();
+        const result = await this.#ask().then(
+            (value) => ({ value, failure: null, updatedMillis: Date.now() }),
+            (failure) => ({ failure }),
+        );
+        if (round !== this.#round) return;
+        Object.assign(this, result);
+        // A refusal would only be repeated, and fill the node's log.
+        if (this.failure?.isRefusal) this.value = null;
+        else if (!isPaused && !document.hidden) this.#timer = setTimeout(() => this.refresh(), REFRESH_MILLIS);
+        render();
+    }
+
+    stop() {
+        clearTimeout(this.#timer);
+        return ++this.#round;
+    }
+}
+
+// Two feeds, so that the node is heard while questions to a lost leader time out.
+const node = new Feed(async () => {
+    const known = node.value?.samples ?? [];
+    const [cluster, activity] = await Promise.all([
+        get('cluster'),
+        get('activity', { after: known.at(-1)?.timeMillis }),
+    ]);
+    const isRecent = ({ timeMillis }) =>
+        timeMillis > activity.nowMillis - HISTORY_MILLIS && timeMillis <= activity.nowMillis;
+    return { ...activity, cluster, samples: [...known, ...activity.samples].filter(isRecent) };
+});
+
+const content = new Feed(async () => {
+    const { page, parameters } = route;
+    return { caller: await get('caller'), loaded: await page.load(parameters) };
+});
+
+function render() {
+    const { page, parameters } = route;
+    const title = page.title(parameters);
+    document.title = `${title} · ${node.value?.cluster.name ?? 'raft-lock'}`;
+    show(byId('title'), title);
+    show(byId('account'), isSignedIn() ? 'Sign out' : 'Sign in');
+    show(byId('pause'), isPaused ? 'Resume' : 'Pause');
+    show(byId('health'), health(), staleness());
+    show(byId('view'), view());
+    show(byId('footer'), node.value && footer(node.value));
+    byId('view').classList.toggle('stale', Boolean(node.failure || (content.failure && content.value)));
+}
+
+function view() {
+    const { page, parameters } = route;
+    const body = content.value && page.render(content.value.loaded, parameters, content.value.caller);
+    if (page.frame && node.value) return page.frame(body ?? whyNothing(), node.value);
+    return body ?? [card(null, whyNothing()), pager(route.name, parameters)];
+}
+
+function whyNothing() {
+    if (!content.failure) return empty('Loading…');
+    if (content.failure.status === 401) return empty('Locks and sessions are shown to users only. ', signInButton());
+    return empty(sentence(content.failure.message));
+}
+
+function health() {
+    if (node.failure)
+        return banner('bad', 'This node does not answer.', 'Open the console of another member, or wait.');
+    return node.value && (trouble(node.value) ?? (route.page === overview && allClear(node.value)));
+}
+
+function staleness() {
+    if (isPaused) return banner('info', 'Paused.', 'The page is not refreshed.');
+    if (!content.failure || !content.value) return null;
+    return banner('warn', `Out of date since ${timeOfDay(content.updatedMillis)}.`, sentence(content.failure.message));
+}
+
+function footer({ cluster, version }) {
+    const user = content.value ? ` · user ${content.value.caller.name}` : '';
+    return `Cluster ${cluster.name} · node ${cluster.node} · version ${version}${user} · updated ${timeOfDay(node.updatedMillis)}`;
+}
+
+function refresh() {
+    node.refresh();
+    content.refresh();
+}
+
+function openPage() {
+    const [, name = '', search] = /^#\/([a-z]*)(.*)$/.exec(location.hash) ?? [];
+    route = { name, page: PAGES.get(name) ?? overview, parameters: Object.fromEntries(new URLSearchParams(search)) };
+    for (const link of document.querySelectorAll('nav a')) {
+        link.setAttribute('aria-current', link.hash === `#/${route.page === lock ? 'locks' : name}` && 'page');
+    }
+    byId('search').hidden = !route.page.hasSearch;
+    byId('prefix').value = route.parameters.prefix ?? '';
+    show(byId('outcome'));
+    content.value = content.failure = null;
+    render();
+    refresh();
+}
+
+window.addEventListener('hashchange', () => {
+    openPage();
+    if (!byId('search').contains(document.activeElement)) byId('title').focus();
+});
+
+document.addEventListener('visibilitychange', () => {
+    if (!document.hidden && !isPaused) refresh();
+});
+
+document.addEventListener('pointermove', (event) => {
+    if (moveCursor(event)) render();
+});
+
+byId('skip').addEventListener('click', () => byId('title').focus());
+
+byId('pause').addEventListener('click', () => {
+    isPaused = !isPaused;
+    if (isPaused) [node, content].forEach((feed) => feed.stop());
+    else refresh();
+    render();
+});
+
+byId('account').addEventListener('click', async () => {
+    if (isSignedIn()) signOut();
+    else await askToSignIn();
+    openPage();
+});
+
+byId('search').addEventListener('submit', (event) => {
+    event.preventDefault();
+    location.hash = `#/${route.name}${query({ prefix: byId('prefix').value })}`;
+});
+
+byId('view').addEventListener('click', async (event) => {
+    const button = event.target.closest('[data-action]');
+    if (button) {
+        await act(button);
+        refresh();
+    }
+});
+
+openPage();

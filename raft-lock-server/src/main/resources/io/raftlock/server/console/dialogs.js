@@ -1,0 +1,121 @@
+// Signing in, and the changes that need a confirmation.
+
+import { post, signIn } from './api.js';
+import { byId, html, show } from './dom.js';
+import { duration, printable, sentence } from './format.js';
+import { banner, foreign, process } from './parts.js';
+
+/** Shows the dialog until its work is done or it is cancelled. It stays while the work is under way. */
+function ask(dialog, work) {
+    const form = dialog.querySelector('form');
+    const problem = dialog.querySelector('[role=alert]');
+    const [cancel, submit] = dialog.querySelectorAll('button');
+    problem.textContent = '';
+    cancel.onclick = () => dialog.close();
+    dialog.oncancel = () => !cancel.disabled;
+    form.onsubmit = async (event) => {
+        event.preventDefault();
+        problem.textContent = '';
+        cancel.disabled = submit.disabled = true;
+        try {
+            await work();
+            dialog.close();
+        } catch (failure) {
+            problem.textContent = sentence(failure.message);
+            // Browsers close a dialog at the second Escape, whatever the page says.
+            if (!dialog.open) dialog.showModal();
+            dialog.querySelector('input').focus();
+        } finally {
+            cancel.disabled = submit.disabled = false;
+        }
+    };
+    dialog.showModal();
+    return new Promise((closed) => {
+        dialog.onclose = () => {
+            form.reset();
+            closed();
+        };
+    });
+}
+
+export function askToSignIn() {
+    byId('plain').hidden = window.isSecureContext;
+    return ask(byId('sign-in'), () => signIn(byId('user').value.trim(), byId('secret').value.trim()));
+}
+
+/** @param change is given the reason, and returns a sentence on what it has done */
+function confirm({ question, consequence, verb, hasGrace }, change) {
+    show(byId('question'), question);
+    show(byId('consequence'), consequence);
+    show(byId('proceed'), verb);
+    byId('grace-field').hidden = !hasGrace;
+    return ask(byId('confirm'), async () => {
+        try {
+            show(byId('outcome'), banner('info', 'Done.', await change(byId('reason').value)));
+        } catch (failure) {
+            if (!failure.isOutcomeUnknown) throw failure;
+            throw new Error(`${sentence(failure.message)} It may have taken effect, and is safe to repeat.`);
+        }
+    });
+}
+
+/** By the token, so that a lock which has passed on meanwhile stays with its new holder. */
+function release({ name, token, who }) {
+    const texts = {
+        question: ['Release ', foreign(name), ' by force?'],
+        consequence: [
+            'It is held by ',
+            foreign(who),
+            ` with token ${token}. The holder is told first. `,
+            'If it works on regardless, only fencing tokens protect the data.',
+        ],
+        verb: 'Release',
+        hasGrace: true,
+    };
+    return confirm(texts, async (reason) => {
+        const graceMillis = Number(byId('grace').value);
+        await post('force-release', { name, token, graceMillis, reason });
+        return `The holder of token ${token} was told to stop ${graceMillis ? `within ${duration(graceMillis)}` : 'now'}.`;
+    });
+}
+
+function endSession({ id, who }) {
+    const texts = {
+        question: `End session ${id}?`,
+        consequence: ['All holds and waits of ', foreign(who), ' end, without time to finish.'],
+        verb: 'End session',
+        hasGrace: false,
+    };
+    return confirm(texts, async (reason) => {
+        await post('end-session', { id, reason });
+        return `Session ${id} has ended.`;
+    });
+}
+
+/** Opens the dialog of one of the buttons below. */
+export function act({ dataset }) {
+    return { release, endSession, askToSignIn }[dataset.action](JSON.parse(dataset.subject));
+}
+
+function button(text, action, subject, attributes) {
+    return html('button', { 'data-action': action, 'data-subject': JSON.stringify(subject), ...attributes }, text);
+}
+
+const described = (client) => printable(`${client.name} (${process(client)})`);
+
+export function releaseButton(name, { token, session, client }) {
+    const who = session ? described(client) : 'a reservation';
+    return button(
+        'Release…',
+        'release',
+        { name, token, who },
+        { class: 'bad', 'aria-label': `Release the hold of ${who}` },
+    );
+}
+
+export function endSessionButton({ id, client }) {
+    const who = described(client);
+    return button('End…', 'endSession', { id, who }, { class: 'bad', 'aria-label': `End the session of ${who}` });
+}
+
+export const signInButton = () => button('Sign in', 'askToSignIn', {}, { class: 'solid info' });

@@ -1,0 +1,46 @@
+// Numbers, times and names as people read them.
+
+const whole = new Intl.NumberFormat('en');
+const short = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+const time = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+export const NONE = '–';
+
+export const count = (number) => whole.format(number);
+
+export const rounded = (number) => short.format(number);
+
+export const timeOfDay = (millis) => time.format(millis);
+
+export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
+
+export const sentence = (text) => text.replace(/^[a-z]+ /, capital).replace(/\.?$/, '.');
+
+export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function latency(seconds) {
+    if (seconds === 0) return '0';
+    return seconds < 0.9995 ? `${rounded(seconds * 1000)} ms` : `${count(Number(seconds.toPrecision(3)))} s`;
+}
+
+export function duration(millis) {
+    const seconds = Math.floor(millis / 1000);
+    const minutes = Math.floor(seconds / 60);
+    const hours = Math.floor(minutes / 60);
+    if (seconds < 1) return '< 1 s';
+    if (minutes < 1) return `${seconds} s`;
+    if (hours < 1) return `${minutes} min ${seconds % 60} s`;
+    return hours < 24 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+/** Spells out invisible characters, with which one name could pass for another. */
+export function printable(text) {
+    return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (each) => `\\u{${each.codePointAt(0).toString(16)}}`);
+}
+
+/** Cuts out the middle, since names often differ at their end. */
+export function shortened(text, most) {
+    const letters = [...text];
+    const half = Math.floor((most - 1) / 2);
+    return letters.length <= most ? text : [...letters.slice(0, half), '…', ...letters.slice(-half)].join('');
+}

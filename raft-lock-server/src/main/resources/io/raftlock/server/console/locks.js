@@ -1,0 +1,113 @@
+// The list of locks, and one lock with its queue.
+
+import { get, list, may } from './api.js';
+import { releaseButton } from './dialogs.js';
+import { html } from './dom.js';
+import { NONE, capital, count, printable } from './format.js';
+import {
+    badge,
+    card,
+    column,
+    empty,
+    foreign,
+    lockLink,
+    note,
+    numberColumn,
+    oldestHolder,
+    optionalDuration,
+    pager,
+    party,
+    table,
+    tiles,
+} from './parts.js';
+
+export const LOCK_COLUMNS = [
+    column('Lock', (lock) => [lockLink(lock), note(`${lock.kind}, ${lock.state}`)]),
+    column('Holder', oldestHolder),
+    numberColumn('Held for', ({ holders }) => optionalDuration(holders[0]?.heldMillis)),
+    numberColumn('Waiters', ({ waiterCount }) => badge(waiterCount > 0 ? 'warn' : '', count(waiterCount))),
+];
+
+export const locks = {
+    title: () => 'Locks',
+    hasSearch: true,
+    load: (parameters) => list('locks', parameters),
+    render: ({ rows, next }, parameters) => [
+        card(
+            null,
+            rows.length > 0
+                ? table('Locks, the oldest first', rows, ({ name }) => name, LOCK_COLUMNS)
+                : noLocks(parameters, next),
+        ),
+        pager('locks', parameters, next),
+    ],
+};
+
+function noLocks({ prefix, cursor }, next) {
+    if (next) {
+        return empty(
+            'None so far: the next page searches on.',
+            prefix ? [' Or open ', lockLink({ name: prefix }), '.'] : null,
+        );
+    }
+    if (cursor) return empty('No more locks.');
+    return prefix ? empty('No lock in use begins with ', foreign(prefix), '.') : empty('No lock is in use.');
+}
+
+export const lock = {
+    title: ({ name }) => printable(name || 'Lock'),
+    load: ({ name }) => get('lock', { name }),
+    render(found, parameters, caller) {
+        if (found.state === 'free') return card(null, empty('This lock is free, and nobody waits for it.'));
+        const limit = { semaphore: 'Permits', latch: 'Count' }[found.kind];
+        return [
+            tiles({
+                State: capital(found.state),
+                Kind: capital(found.kind),
+                ...(limit && { [limit]: count(found.limit) }),
+                Holders: count(found.holderCount),
+                Waiters: count(found.waiterCount),
+            }),
+            card('Holders', holders(found, may(caller, 'free', found.name))),
+            card('Queue', queue(found)),
+        ];
+    },
+};
+
+/** A reader takes one permit, the writer all. */
+function partyColumns(kind) {
+    return [
+        column('Client', party),
+        column('Session', ({ session }) => html('code', {}, session ?? NONE)),
+        column('Metadata', ({ metadata }) => foreign(metadata || NONE)),
+        kind === 'read-write' && column('Mode', ({ permits }) => (permits === 1 ? 'read' : 'write')),
+        kind === 'semaphore' && numberColumn('Permits', ({ permits }) => count(permits)),
+    ];
+}
+
+function holders({ name, kind, holders: shown, holderCount }, mayFree) {
+    if (holderCount === 0) return empty('Nobody holds it.');
+    const columns = [
+        ...partyColumns(kind),
+        column('Token', ({ token, cached, lastToken }) => [
+            html('code', {}, token),
+            cached && note(`cached, up to ${lastToken}`),
+        ]),
+        numberColumn('Held for', ({ heldMillis }) => optionalDuration(heldMillis)),
+        numberColumn('Time left', ({ leftMillis }) => optionalDuration(leftMillis)),
+        mayFree && numberColumn('Action', (holder) => releaseButton(name, holder)),
+    ];
+    return [
+        table('Holders', shown, ({ token }) => token, columns),
+        rest(shown, holderCount),
+        !mayFree && note('To release it by force, sign in with the admin secret or as a user who may free it.'),
+    ];
+}
+
+function queue({ kind, waiters, waiterCount }) {
+    if (waiterCount === 0) return empty('Nobody waits.');
+    const columns = [column('Place', (waiter, at) => count(at + 1)), ...partyColumns(kind)];
+    return [table('Queue', waiters, ({ session }) => session, columns), rest(waiters, waiterCount)];
+}
+
+const rest = (shown, all) => all > shown.length && note(`The first ${count(shown.length)} of ${count(all)}.`);

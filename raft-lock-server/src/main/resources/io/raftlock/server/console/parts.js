@@ -1,0 +1,64 @@
+// What several pages are made of. A tone is "good", "warn", "bad", "info" or empty.
+
+import { query } from './api.js';
+import { html } from './dom.js';
+import { NONE, count, duration, printable } from './format.js';
+
+export const card = (title, ...content) => html('section', { class: 'card' }, title && html('h2', {}, title), content);
+
+export const empty = (...text) => html('p', { class: 'empty' }, text);
+
+export const note = (...text) => html('small', {}, text);
+
+export const badge = (tone, text) => html('span', { class: `badge ${tone}` }, text);
+
+export const banner = (tone, lead, text) => html('p', { class: `banner ${tone}` }, html('strong', {}, lead), ' ', text);
+
+/** Shows text that a client has chosen, so that its direction does not affect what is around it. */
+export const foreign = (text) => html('bdi', {}, printable(text));
+
+export const lockAddress = (name) => `#/lock${query({ name })}`;
+
+export const lockLink = ({ name }) => html('a', { href: lockAddress(name) }, foreign(name));
+
+export const process = ({ host, pid }) => (pid ? `${host}, pid ${pid}` : host);
+
+export const client = (who) => [foreign(who.name), note(foreign(process(who)))];
+
+export const party = (who) => (who.session ? client(who.client) : 'Reservation');
+
+export const optionalDuration = (millis) => (Number.isFinite(millis) ? duration(millis) : NONE);
+
+export function oldestHolder({ holders, holderCount }) {
+    if (holders.length === 0) return NONE;
+    return [party(holders[0]), holderCount > 1 && note(`and ${count(holderCount - 1)} more`)];
+}
+
+export function tiles(values) {
+    const tile = ([name, value]) => html('div', { class: 'card' }, html('dt', {}, name), html('dd', {}, value));
+    return html('dl', { class: 'tiles' }, Object.entries(values).map(tile));
+}
+
+export const column = (title, cell) => ({ title, cell });
+
+export const numberColumn = (title, cell) => ({ title, cell, style: 'number' });
+
+/**
+ * @param key returns what tells a row from the others
+ * @param columns those that are false are left out
+ */
+export function table(label, rows, key, columns) {
+    const shown = columns.filter(Boolean);
+    const heads = shown.map(({ title, style }) => html('th', { scope: 'col', class: style }, title));
+    const cells = (row, at) =>
+        shown.map(({ title, cell, style }) =>
+            html('td', { class: style, 'data-label': title }, html('div', {}, cell(row, at))),
+        );
+    const body = rows.map((row, at) => html('tr', { 'data-key': key(row) }, cells(row, at)));
+    return html('table', { 'aria-label': label }, html('thead', {}, html('tr', {}, heads)), html('tbody', {}, body));
+}
+
+export function pager(page, { prefix, cursor }, next) {
+    const link = (text, to) => html('a', { class: 'button', href: `#/${page}${query({ prefix, cursor: to })}` }, text);
+    return html('div', { class: 'buttons' }, cursor ? link('First page') : null, next ? link('Next page', next) : null);
+}
