@@ -1,7 +1,6 @@
 package io.raftlock.server;
 
 import io.raftlock.server.admin.AdminPages;
-import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.metrics.ServerMetrics;
@@ -16,22 +15,31 @@ final class NodePages implements AdminPages {
     private final ReplicatedLog log;
     private final Supplier<DiskSpace> disk;
     private final ServerMetrics metrics;
-    private final Optional<String> exposure;
+    private final Supplier<Optional<String>> exposure;
 
     /**
-     * @param exposure as of {@link ServerConfig#exposure}
+     * @param exposure as of {@link Exposure#of}
      */
     NodePages(
             String nodeId,
             ReplicatedLog log,
             Supplier<DiskSpace> disk,
             ServerMetrics metrics,
-            Optional<String> exposure) {
+            Supplier<Optional<String>> exposure) {
         this.exposure = exposure;
         this.nodeId = nodeId;
         this.log = log;
         this.disk = disk;
         this.metrics = metrics;
+    }
+
+    NodePages(
+            String nodeId,
+            ReplicatedLog log,
+            Supplier<DiskSpace> disk,
+            ServerMetrics metrics,
+            Optional<String> exposure) {
+        this(nodeId, log, disk, metrics, () -> exposure);
     }
 
     @Override
@@ -58,6 +66,6 @@ final class NodePages implements AdminPages {
                         ? "; degraded: disk space is low, %s free".formatted(space.free())
                         : "";
         return new Health(
-                true, text + disk + exposure.map(each -> "; insecure: " + each).orElse(""));
+                true, text + disk + exposure.get().map(each -> "; insecure: " + each).orElse(""));
     }
 }

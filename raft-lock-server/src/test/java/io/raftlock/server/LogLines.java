@@ -27,7 +27,9 @@ public final class LogLines implements AutoCloseable {
     }
 
     public List<String> lines() {
-        return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        synchronized (events) {
+            return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        }
     }
 
     @Override

@@ -41,7 +41,7 @@ class NodePagesTest {
                 log,
                 () -> disk,
                 new ServerMetrics(log, disk::freeBytes, () -> 0, () -> 0, () -> 42),
-                exposure);
+                () -> exposure);
     }
 
     @Test

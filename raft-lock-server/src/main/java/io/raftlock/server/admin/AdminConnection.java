@@ -5,20 +5,25 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.raftlock.server.wire.ConnectionLog;
 
 import java.nio.charset.StandardCharsets;
 
 /** Answers the requests on an HTTP connection. */
-final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
+    static final ConnectionLog CLOSED = new ConnectionLog("HTTP port");
+
+    private static final int MAX_BODY_BYTES = 8 * 1024;
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
     private final AdminPages pages;
@@ -28,9 +33,16 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+    protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
+        if (!ctx.channel().isWritable()) {
+            CLOSED.close(ctx.channel(), "it asks for more and does not read its answers");
+            return;
+        }
         FullHttpResponse response = answer(request);
-        boolean keepAlive = HttpUtil.isKeepAlive(request);
+        boolean keepAlive =
+                request.decoderResult().isSuccess()
+                        && HttpUtil.isKeepAlive(request)
+                        && !hasBody(request);
         HttpUtil.setKeepAlive(response, keepAlive);
         ChannelFuture written = ctx.writeAndFlush(response);
         if (!keepAlive) {
@@ -38,14 +50,28 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         }
     }
 
-    private FullHttpResponse answer(FullHttpRequest request) {
+    /** No page reads a body, so none is waited for. */
+    private static boolean hasBody(HttpRequest request) {
+        return HttpUtil.getContentLength(request, 0L) > 0
+                || HttpUtil.isTransferEncodingChunked(request);
+    }
+
+    private FullHttpResponse answer(HttpRequest request) {
+        if (request.decoderResult().cause() instanceof TooLongFrameException) {
+            return text(HttpResponseStatus.BAD_REQUEST, "the address or the headers are too long");
+        }
         if (!request.decoderResult().isSuccess()) {
             return text(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
+        }
+        if (HttpUtil.getContentLength(request, 0L) > MAX_BODY_BYTES) {
+            return text(
+                    HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                    "the request is too long: send it without a body");
         }
         if (!request.method().equals(HttpMethod.GET)) {
             return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET is served here");
         }
-        String path = new QueryStringDecoder(request.uri()).path();
+        String path = new QueryStringDecoder(request.uri()).rawPath();
         if (path.equals("/metrics")) {
             return text(HttpResponseStatus.OK, pages.metrics());
         }

@@ -1,17 +1,15 @@
 package io.raftlock.server.admin;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.FirstRequestTimeout;
+import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 
 /** The HTTP port for health and metrics. One thread is enough for it. */
 public final class AdminListener implements AutoCloseable {
-    private static final int MAX_REQUEST_BYTES = 8 * 1024;
+    static final int MAX_CONNECTIONS = 256;
     private static final int IDLE_SECONDS = 30;
     private static final long STOP_MILLIS = 500;
 
-    private final NioEventLoopGroup loop =
-            new NioEventLoopGroup(1, new DefaultThreadFactory("admin-io", true));
+    private final EventLoopGroup loop = Sockets.loops(1, "admin-io");
+
+    /** Owned by the loop. */
+    private int connections;
 
     /**
      * Binds the port and serves it.
@@ -37,24 +37,13 @@ public final class AdminListener implements AutoCloseable {
     public void open(InetSocketAddress address, AdminPages pages, @Nullable TlsPort tls)
             throws IOException {
         ChannelFuture bound =
-                new ServerBootstrap()
+                Sockets.server()
                         .group(loop)
-                        .channel(NioServerSocketChannel.class)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        tls == null
-                                                                ? new PlainPort("HTTP port")
-                                                                : tls.entrance(
-                                                                        PlainRefusal
-                                                                                ::replaceConnection),
-                                                        new ReadTimeoutHandler(IDLE_SECONDS),
-                                                        new HttpServerCodec(),
-                                                        new HttpObjectAggregator(MAX_REQUEST_BYTES),
-                                                        new AdminConnection(pages));
+                                        accept(channel, pages, tls);
                                     }
                                 })
                         .bind(address)
@@ -62,6 +51,26 @@ public final class AdminListener implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen on " + address, bound.cause());
         }
+    }
+
+    void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
+        if (connections == MAX_CONNECTIONS) {
+            AdminConnection.CLOSED.close(
+                    channel, "there are %d already".formatted(MAX_CONNECTIONS));
+            return;
+        }
+        connections++;
+        channel.closeFuture().addListener(closed -> connections--);
+        channel.pipeline()
+                .addLast(
+                        tls == null
+                                ? new PlainPort("HTTP port")
+                                : tls.entrance(PlainRefusal::replaceConnection),
+                        new HttpServerCodec(),
+                        // After the decoder, so that single bytes do not count.
+                        new FirstRequestTimeout(),
+                        new ReadTimeoutHandler(IDLE_SECONDS),
+                        new AdminConnection(pages));
     }
 
     /** Closes the port and all connections. */

@@ -4,21 +4,26 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Tells a caller without TLS that the port expects it, and closes the connection. */
-final class PlainRefusal extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
     static void replaceConnection(ChannelPipeline pipeline) {
         pipeline.replace(AdminConnection.class, null, new PlainRefusal());
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+    protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
         ctx.writeAndFlush(
                         AdminConnection.text(
                                 HttpResponseStatus.BAD_REQUEST,
                                 "this port takes HTTPS alone: begin the address with https://"))
                 .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close();
     }
 }

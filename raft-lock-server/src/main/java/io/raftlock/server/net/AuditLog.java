@@ -16,7 +16,7 @@ final class AuditLog {
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Refusals of one user that get a line, in a minute. */
-    static final int MAX_LINES = 10;
+    static final int MAX_LINES = 100;
 
     /** Strangers choose their names, so all names after these share one count. */
     private static final int MAX_NAMES = 100;

@@ -2,6 +2,8 @@ package io.raftlock.server.net;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.TooLongFrameException;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.ProtocolLimits;
@@ -11,11 +13,9 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.session.LeaderTime;
-import io.raftlock.server.tls.PeerCertificate;
+import io.raftlock.server.wire.ConnectionLog;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.Future;
@@ -28,8 +28,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * which the apply thread sets when it has opened one, and the count of what is not answered yet.
  */
 final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    static final ConnectionLog CLOSED = new ConnectionLog("client port");
+
     private static final long HELLO_SECONDS = 10;
+
+    /** A connection without a session is closed when it is silent between two such checks. */
+    private static final long IDLE_CHECK_MINUTES = 5;
 
     /** In which a client that lost its session opens another, if it needs one. */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
@@ -46,7 +50,12 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private volatile int version = ProtocolLimits.VERSION;
     private volatile @Nullable ChannelHandlerContext context;
     private @Nullable Outbox outbox;
-    private @Nullable Future<?> helloTimer;
+
+    /** Waits for Hello, and then checks whether the connection is idle. */
+    private @Nullable Future<?> timer;
+
+    private boolean wasHeard;
+    private boolean isBroken;
     private boolean greeted;
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile @Nullable Attachment attachment;
@@ -180,21 +189,21 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         outbox = new Outbox(ctx.channel(), unanswered::decrementAndGet);
-        helloTimer = ctx.executor().schedule(() -> ctx.close(), HELLO_SECONDS, TimeUnit.SECONDS);
+        timer = ctx.executor().schedule(() -> ctx.close(), HELLO_SECONDS, TimeUnit.SECONDS);
         router.opened(this);
     }
 
     /** A timer that stayed would keep the connection in memory after its end. */
-    private void stopHelloTimer() {
-        if (helloTimer != null) {
-            helloTimer.cancel(false);
-            helloTimer = null;
+    private void stopTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        stopHelloTimer();
+        stopTimer();
         isClosed = true;
         Attachment last = attachment;
         if (last != null) {
@@ -205,6 +214,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
+        if (isBroken) {
+            return;
+        }
+        wasHeard = true;
         Attachment current = attachment;
         if (current != null) {
             current.line().heard(this, time.at(System.nanoTime()));
@@ -242,15 +255,20 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
             throw new ProtocolException("the first frame has to be Hello");
         }
         greeted = true;
-        stopHelloTimer();
+        stopTimer();
+        wasHeard = false;
+        timer =
+                ctx.executor()
+                        .scheduleWithFixedDelay(
+                                this::closeIfIdle,
+                                IDLE_CHECK_MINUTES,
+                                IDLE_CHECK_MINUTES,
+                                TimeUnit.MINUTES);
         int common = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
         if (ProtocolLimits.VERSION <= common && hello.minVersion() <= common) {
             version = common;
-            caller =
-                    Caller.of(
-                            String.valueOf(ctx.channel().remoteAddress()),
-                            PeerCertificate.commonName(ctx.channel()).orElse(""),
-                            hello.login());
+            Origin origin = Origin.of(ctx.channel());
+            caller = Caller.of(origin.address(), origin.certificateName(), hello.login());
             Response objection = router.objectionTo(caller);
             send(frame.callId(), objection == null ? router.welcome(version) : objection);
             if (objection != null) {
@@ -270,6 +288,16 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
         }
     }
 
+    /** A session may be silent for as long as its TTL allows. */
+    private void closeIfIdle() {
+        Attachment current = attachment;
+        boolean hasSession = current != null && current.line().connection() == this;
+        if (!wasHeard && !hasSession) {
+            close();
+        }
+        wasHeard = false;
+    }
+
     /** Leaves time for the answer to arrive. */
     private static void closeSoon(ChannelHandlerContext ctx) {
         ctx.executor().schedule(() -> ctx.close(), 1, TimeUnit.SECONDS);
@@ -277,13 +305,33 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A connection that breaks is nothing to report: it happens to every client that dies.
-        if (!(cause instanceof IOException)) {
-            LOG.warn(
-                    "closed the connection from {}: {}",
-                    ctx.channel().remoteAddress(),
-                    cause.toString());
+        if (isBroken) {
+            return;
         }
-        ctx.close();
+        isBroken = true;
+        Throwable reason =
+                cause instanceof DecoderException && cause.getCause() != null
+                        ? cause.getCause()
+                        : cause;
+        if (reason instanceof TooLongFrameException) {
+            closeMalformed(
+                    ctx,
+                    "a frame has more than %d bytes: is this a client of raft-lock?"
+                            .formatted(ProtocolLimits.MAX_FRAME_BYTES));
+        } else if (reason instanceof ProtocolException) {
+            closeMalformed(ctx, "a frame is not valid: %.200s".formatted(reason.getMessage()));
+        } else if (cause instanceof IOException) {
+            // Nothing to report: it happens to every client that dies.
+            ctx.close();
+        } else {
+            CLOSED.close(ctx.channel(), cause.toString());
+        }
+    }
+
+    /** The refusal is a push, as the frame may have no call id. */
+    private void closeMalformed(ChannelHandlerContext ctx, String why) {
+        add(new ResponseFrame(ResponseFrame.PUSH, new Response.Refused(ErrorCode.MALFORMED, why)));
+        flushNow();
+        CLOSED.close(ctx.channel(), why);
     }
 }

@@ -2,12 +2,17 @@ package io.raftlock.server.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +33,11 @@ public final class ClientListener implements AutoCloseable {
     private static final int IO_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
+    /** Connections beyond the limit that are told so at one time. Others are just closed. */
+    static final int MAX_REFUSING = 64;
+
+    private static final WriteBufferWaterMark UNREAD_ANSWERS =
+            new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 4_096;
     private static final long STOP_MILLIS = 1_000;
     private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -35,6 +45,7 @@ public final class ClientListener implements AutoCloseable {
     private final int maxConnections;
     private final @Nullable TlsPort tls;
     private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicInteger refusing = new AtomicInteger();
     private final AtomicLong accepted = new AtomicLong();
     private final AtomicLong refusedBusy = new AtomicLong();
     private final AtomicLong warnedNanos =
@@ -63,6 +74,7 @@ public final class ClientListener implements AutoCloseable {
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_ANSWERS)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
@@ -101,25 +113,64 @@ public final class ClientListener implements AutoCloseable {
         return refusedBusy.get();
     }
 
+    /**
+     * Serves a connection from inside this process, for a caller whom another port has let in. To
+     * be called on the channel's event loop, before it is active.
+     *
+     * @param certificateName common name in the caller's verified certificate, or empty
+     */
+    public void adopt(Channel channel, String address, String certificateName) {
+        channel.attr(Origin.FORWARDED).set(new Origin(address, certificateName));
+        accept(channel, System.nanoTime());
+    }
+
     void accept(Channel channel, long nowNanos) {
         FrontEnd to = frontEnd;
         accepted.incrementAndGet();
-        int open = connections.incrementAndGet();
-        channel.closeFuture().addListener(closed -> connections.decrementAndGet());
         if (to == null) {
             channel.close();
-        } else if (open > maxConnections) {
-            warnOfLimit(channel, nowNanos);
-            channel.close();
+        } else if (takePlace(connections, maxConnections, channel)) {
+            addHandlers(
+                    channel,
+                    new Backpressure(ClientConnection.CLOSED),
+                    to.connection(refusedBusy::incrementAndGet));
         } else {
-            channel.pipeline()
-                    .addLast(
-                            tls == null
-                                    ? new PlainPort("client port")
-                                    : tls.entrance(PlainRefusal::replaceConnection));
-            FramePipeline.addServerHandlers(channel.pipeline());
-            channel.pipeline().addLast(to.connection(refusedBusy::incrementAndGet));
+            warnOfLimit(channel, nowNanos);
+            if (takePlace(refusing, MAX_REFUSING, channel)) {
+                addHandlers(
+                        channel,
+                        new FirstRequestTimeout(),
+                        RefusedConnection.beyondLimit(maxConnections));
+            } else {
+                channel.close();
+            }
         }
+    }
+
+    /** Counts the connection until it is closed, unless all places are taken. */
+    private static boolean takePlace(AtomicInteger taken, int places, Channel channel) {
+        if (taken.getAndUpdate(count -> Math.min(count + 1, places)) == places) {
+            return false;
+        }
+        channel.closeFuture().addListener(closed -> taken.decrementAndGet());
+        return true;
+    }
+
+    private void addHandlers(Channel channel, ChannelHandler guard, ChannelHandler connection) {
+        ChannelPipeline pipeline = channel.pipeline();
+        if (!channel.hasAttr(Origin.FORWARDED)) {
+            pipeline.addLast(
+                    tls == null
+                            ? new PlainPort("client port")
+                            : tls.entrance(
+                                    plain ->
+                                            plain.replace(
+                                                    connection,
+                                                    null,
+                                                    RefusedConnection.withoutTls())));
+        }
+        FramePipeline.addServerHandlers(pipeline);
+        pipeline.addLast(guard, connection);
     }
 
     private void warnOfLimit(Channel refused, long nowNanos) {

@@ -36,6 +36,7 @@ final class Outbox {
     private final Queue<ResponseFrame> frames = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
     /**
      * Makes the outbox of that channel, which must be secured already.
@@ -53,7 +54,7 @@ final class Outbox {
         if (waiting.incrementAndGet() <= MAX_WAITING_FRAMES) {
             frames.add(frame);
         } else {
-            channel.close();
+            overflow();
         }
     }
 
@@ -76,18 +77,26 @@ final class Outbox {
 
     /** Writes all frames that were added before this call, on the calling thread. */
     synchronized void flushNow() {
-        ResponseFrame next = frames.poll();
+        ResponseFrame next = hasOverflowed.get() ? null : frames.poll();
         while (next != null) {
             int count = Math.min(waiting.get(), MAX_FRAMES_PER_BUFFER);
             ByteBuf buffer = channel.alloc().buffer(count * BYTES_PER_FRAME);
-            for (int written = 0; next != null && written < MAX_FRAMES_PER_BUFFER; written++) {
+            while (next != null
+                    && buffer.readableBytes() < MAX_FRAMES_PER_BUFFER * BYTES_PER_FRAME) {
                 writeOne(next, buffer);
                 next = frames.poll();
             }
             writer.send(buffer, () -> {});
+            if (writer.waitingBytes() > MAX_UNSENT_BYTES) {
+                overflow();
+                return;
+            }
         }
-        if (writer.waitingBytes() > MAX_UNSENT_BYTES) {
-            channel.close();
+    }
+
+    private void overflow() {
+        if (hasOverflowed.compareAndSet(false, true)) {
+            ClientConnection.CLOSED.close(channel, "it reads its answers too slowly");
         }
     }
 

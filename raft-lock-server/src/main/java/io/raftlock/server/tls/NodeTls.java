@@ -1,5 +1,6 @@
 package io.raftlock.server.tls;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -17,6 +18,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,7 +47,11 @@ public final class NodeTls implements AutoCloseable {
 
     /** What is made of the files, for each port and for connections to other nodes. */
     private record Contexts(
-            SslContext clients, SslContext admin, SslContext nodes, TlsClient toNodes) {}
+            SslContext clients,
+            SslContext admin,
+            SslContext nodes,
+            TlsClient toNodes,
+            TlsClient anonymous) {}
 
     private final Tls settings;
     private final Reloaded<Contexts> contexts;
@@ -117,7 +123,8 @@ public final class NodeTls implements AutoCloseable {
                     server(identity, trust, ClientAuth.OPTIONAL),
                     server(identity, trust, ClientAuth.NONE),
                     server(identity, nodeTrust, ClientAuth.REQUIRE),
-                    new TlsClient(trust, identity));
+                    new TlsClient(trust, identity),
+                    new TlsClient(trust, null));
         } catch (SSLException unusable) {
             throw new IllegalArgumentException(
                     "TLS cannot be used: " + unusable.getMessage(), unusable);
@@ -139,6 +146,11 @@ public final class NodeTls implements AutoCloseable {
         return port("client port", Contexts::clients, threads, LIMIT);
     }
 
+    /** Returns TLS for the port of the HTTP API, whose callers may show a certificate. */
+    public TlsPort apiPort() {
+        return port("API port", Contexts::clients, threads, LIMIT);
+    }
+
     /** Returns TLS for the HTTP port, which asks for no certificate. */
     public TlsPort adminPort() {
         return port("HTTP port", Contexts::admin, threads, LIMIT);
@@ -156,19 +168,43 @@ public final class NodeTls implements AutoCloseable {
             Duration limit) {
         return new TlsPort(
                 name,
-                allocator -> context.apply(contexts.get()).newHandler(allocator, executor),
+                caller ->
+                        context.apply(contexts.get())
+                                .newHandler(caller.alloc(), whileOpen(caller, executor)),
                 limit,
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
     }
 
+    /**
+     * Skips the handshakes of callers who have given up: in a storm, they would make the next ones
+     * give up too.
+     */
+    static Executor whileOpen(Channel caller, Executor threads) {
+        return step ->
+                threads.execute(
+                        () -> {
+                            if (caller.isOpen()) {
+                                step.run();
+                            }
+                        });
+    }
+
     /** Returns TLS for connections to other nodes. */
     public TlsLinks links() {
+        return links(Contexts::toNodes, nodeThreads);
+    }
+
+    /** Returns TLS for connections that are made for a caller, and so show no certificate. */
+    public TlsLinks anonymousLinks() {
+        return links(Contexts::anonymous, threads);
+    }
+
+    private TlsLinks links(Function<Contexts, TlsClient> client, Executor executor) {
         return new TlsLinks(
                 (allocator, host, port) ->
-                        contexts.get()
-                                .toNodes()
-                                .handler(allocator, host, port, nodeThreads, NODE_LIMIT),
+                        client.apply(contexts.get())
+                                .handler(allocator, host, port, executor, NODE_LIMIT),
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
     }

@@ -49,7 +49,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         hasBegun = true;
         if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
             stopTimer();
-            ctx.pipeline().addFirst(port.handler(ctx.alloc()));
+            ctx.pipeline().addFirst(port.handler(ctx.channel()));
             ctx.pipeline().fireChannelRead(bytes);
         } else if (port.takesPlain()) {
             open(ctx);

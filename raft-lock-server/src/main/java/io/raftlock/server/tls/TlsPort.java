@@ -1,6 +1,5 @@
 package io.raftlock.server.tls;
 
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
@@ -13,7 +12,7 @@ import java.util.function.Function;
 /** TLS on one port of a node. */
 public final class TlsPort {
     private final String name;
-    private final Function<ByteBufAllocator, SslHandler> handlers;
+    private final Function<Channel, SslHandler> handlers;
     private final Duration limit;
     private final boolean takesPlain;
     private final HandshakeLog log;
@@ -25,7 +24,7 @@ public final class TlsPort {
      */
     TlsPort(
             String name,
-            Function<ByteBufAllocator, SslHandler> handlers,
+            Function<Channel, SslHandler> handlers,
             Duration limit,
             boolean takesPlain,
             HandshakeLog log) {
@@ -47,8 +46,8 @@ public final class TlsPort {
         return new TlsEntrance(this, refusal);
     }
 
-    SslHandler handler(ByteBufAllocator allocator) {
-        SslHandler handler = handlers.apply(allocator);
+    SslHandler handler(Channel caller) {
+        SslHandler handler = handlers.apply(caller);
         handler.setHandshakeTimeoutMillis(limit.toMillis());
         return handler;
     }

@@ -2,7 +2,14 @@ package io.raftlock.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.MessageCodec;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.LogLines;
 
 import org.junit.jupiter.api.AfterEach;
@@ -10,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 class ClientListenerTest {
     private final ClientListener listener = new ClientListener(1, null);
@@ -46,7 +55,28 @@ class ClientListenerTest {
     private boolean isTakenAfter(int seconds) {
         EmbeddedChannel channel = new EmbeddedChannel();
         listener.accept(channel, startNanos + Duration.ofSeconds(seconds).toNanos());
-        channel.runPendingTasks();
+        channel.pipeline().fireChannelActive();
+        ByteBuf hello = Unpooled.buffer();
+        FramePipeline.writeFrame(new RequestFrame(0, 1, new Request.Hello(1, 1)), hello);
+        channel.writeInbound(hello);
+        ByteBuf answer = channel.readOutbound();
+        if (MessageCodec.decodeResponse(answer.skipBytes(Integer.BYTES)).response()
+                instanceof Response.Refused refused) {
+            assertThat(refused.message()).contains("has reached its limits.connections of 1");
+        }
+        answer.release();
         return channel.isOpen();
+    }
+
+    @Test
+    void onlySoManyConnectionsWaitForTheirRefusal() {
+        List<EmbeddedChannel> silent = Stream.generate(EmbeddedChannel::new).limit(100).toList();
+
+        silent.forEach(channel -> listener.accept(channel, startNanos));
+
+        assertThat(silent)
+                .filteredOn(EmbeddedChannel::isOpen)
+                .hasSize(1 + ClientListener.MAX_REFUSING);
+        assertThat(listener.openConnections()).isEqualTo(1);
     }
 }

@@ -2,11 +2,16 @@ package io.raftlock.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionSecret;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-/** How long a node waits for the first request on a connection. */
+/** How long a node waits for the first request on a connection, and for later ones. */
 class HelloTimeTest {
     private final FrontEnd frontEnd = TestClient.idleNode();
 
@@ -20,11 +25,37 @@ class HelloTimeTest {
     }
 
     @Test
-    void aConnectionHasNoTimerAfterHello() {
+    void aConnectionWithoutASessionStaysWhileItIsUsed() {
         TestClient client = TestClient.greeted(frontEnd);
-        assertThat(client.hasTimer()).isFalse();
-        client.advance(Duration.ofSeconds(11));
+        for (int minute = 0; minute < 20; minute += 4) {
+            client.advance(Duration.ofMinutes(4));
+            assertThat(client.isOpen()).isTrue();
+            client.ask(new Request.Status());
+        }
+
+        client.advance(Duration.ofMinutes(5));
+        client.advance(Duration.ofMinutes(5));
+
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void aConnectionWithASessionMayBeSilent() {
+        TestClient client = TestClient.greeted(frontEnd);
+        SessionSecret secret = new SessionSecret(1, 2);
+        Response.SessionOpened opened =
+                (Response.SessionOpened)
+                        client.ask(
+                                new Request.OpenSession(
+                                        secret, 10_000, new ClientMetadata("billing", "host", 1)));
+
+        client.advance(Duration.ofMinutes(5));
+        client.advance(Duration.ofMinutes(5));
         assertThat(client.isOpen()).isTrue();
+
+        TestClient.greeted(frontEnd).ask(new Request.Attach(opened.session(), secret));
+        client.advance(Duration.ofMinutes(5));
+        assertThat(client.isOpen()).as("when the session has another connection").isFalse();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.raftlock.server.wire.ConnectionLog;
 import io.raftlock.server.wire.Sockets;
 
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import java.io.IOException;
 @ChannelHandler.Sharable
 final class CloseOnError extends ChannelInboundHandlerAdapter {
     static final CloseOnError INSTANCE = new CloseOnError();
+    static final ConnectionLog CLOSED = new ConnectionLog("raft port");
 
     private static final Logger LOG = LoggerFactory.getLogger(CloseOnError.class);
 
@@ -24,7 +26,7 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
             LOG.info("Raft connection {} lost: {}", ctx.channel(), cause.toString());
         } else if (cause instanceof DecoderException) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
-            LOG.warn("Raft connection {} refused: {}", ctx.channel(), reason.toString());
+            CLOSED.close(ctx.channel(), "a frame is not valid: " + reason.getMessage());
         } else {
             LOG.error("Raft connection {} failed", ctx.channel(), cause);
         }

@@ -9,12 +9,14 @@ import com.google.protobuf.Message;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.raftlock.server.tls.PeerCertificate;
 import io.raftlock.server.wire.SocketWriter;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -33,6 +35,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
 
     // Owned by the event loop.
     private boolean isIntroduced;
+    private @Nullable String certifiedSender;
 
     /** Why all requests except introductions are refused, or null. */
     private @Nullable String refusal;
@@ -56,6 +59,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         RpcProcessor<Message> processor = processors.get(request.type());
         if (processor == null) {
             call.sendResponse(error(RaftError.ENOENT, "no processor for " + request.type()));
+            return;
+        }
+        if (!isCertified(RaftMessage.senderOf(request.body()), call)) {
             return;
         }
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
@@ -89,6 +95,28 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         return type == RaftMessage.APPEND_ENTRIES_REQUEST || given == null ? Runnable::run : given;
     }
 
+    /** Refuses a caller that speaks as a node whose host is not in its certificate. */
+    private boolean isCertified(@Nullable String sender, InboundCall call) {
+        if (sender == null || sender.equals(certifiedSender)) {
+            return true;
+        }
+        Optional<String> objection = PeerCertificate.objectionToHost(channel, hostOf(sender));
+        if (objection.isPresent()) {
+            call.sendResponse(error(RaftError.EACCES, objection.get()));
+            CloseOnError.CLOSED.close(channel, "it " + objection.get());
+            return false;
+        }
+        certifiedSender = sender;
+        return true;
+    }
+
+    /** The engine writes a node as host, port and further numbers, with colons between them. */
+    private static String hostOf(String sender) {
+        boolean isIpv6 = sender.startsWith("[");
+        int end = sender.indexOf(isIpv6 ? ']' : ':');
+        return end < 0 ? sender : sender.substring(isIpv6 ? 1 : 0, end);
+    }
+
     /** The next introduction of the same peer can change the result. */
     private void introduced(String introduction) {
         isIntroduced = true;
@@ -99,13 +127,6 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         if (channel.isActive()) {
             writer.send(answer.encode(channel.alloc()), () -> {});
         }
-    }
-
-    /** Stops reading requests while the peer does not read its answers. */
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        channel.config().setAutoRead(channel.isWritable());
-        ctx.fireChannelWritabilityChanged();
     }
 
     String remoteAddress() {
@@ -132,7 +153,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         Sockets.close(channel);
     }
 
-    private static ErrorResponse error(RaftError code, String message) {
+    static ErrorResponse error(RaftError code, String message) {
         return ErrorResponse.newBuilder()
                 .setErrorCode(code.getNumber())
                 .setErrorMsg(message)

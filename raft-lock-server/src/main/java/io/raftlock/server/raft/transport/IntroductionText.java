@@ -1,10 +1,14 @@
 package io.raftlock.server.raft.transport;
 
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -31,6 +35,17 @@ final class IntroductionText {
         List<ByteString> found =
                 message.getUnknownFields().getField(FIELD).getLengthDelimitedList();
         return found.isEmpty() ? "" : found.get(0).toStringUtf8();
+    }
+
+    /**
+     * Returns why the peer has not listened, or null. That must not pass for an older version's
+     * silence.
+     */
+    static @Nullable String refusalIn(Message answer) {
+        return answer instanceof ErrorResponse error
+                        && error.getErrorCode() == RaftError.EACCES.getNumber()
+                ? error.getErrorMsg()
+                : null;
     }
 
     private static UnknownFieldSet field(String text) {

@@ -19,6 +19,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -142,8 +144,7 @@ public final class NettyRpcServer implements RpcServer {
 
     private void admit(Channel channel) {
         if (connections.size() >= MAX_CONNECTIONS) {
-            LOG.warn("Raft connection {} refused: there are {}", channel, MAX_CONNECTIONS);
-            Sockets.close(channel);
+            CloseOnError.CLOSED.close(channel, "there are %d already".formatted(MAX_CONNECTIONS));
             return;
         }
         connections.add(channel);
@@ -151,6 +152,8 @@ public final class NettyRpcServer implements RpcServer {
         Pipelines.addFraming(
                 channel.pipeline(),
                 RaftMessage.Direction.REQUEST,
+                new FirstRequestTimeout(),
+                new Backpressure(CloseOnError.CLOSED),
                 new InboundConnection(
                         channel,
                         security.writer(channel),

@@ -157,7 +157,10 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void settle(Frame answer) {
         if (answer.callId() == INTRODUCTION || answer.type() == RaftMessage.FORMAT_RESPONSE) {
-            refusal = introductions.checkPeer(IntroductionText.of(answer.body()));
+            refusal = IntroductionText.refusalIn(answer.body());
+            if (refusal == null) {
+                refusal = introductions.checkPeer(IntroductionText.of(answer.body()));
+            }
         }
         OutboundCall call = take(answer.callId());
         if (call == null) {

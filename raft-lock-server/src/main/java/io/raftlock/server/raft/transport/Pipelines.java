@@ -8,9 +8,9 @@ final class Pipelines {
     private Pipelines() {}
 
     static void addFraming(
-            ChannelPipeline pipeline, RaftMessage.Direction accepted, ChannelHandler connection) {
+            ChannelPipeline pipeline, RaftMessage.Direction accepted, ChannelHandler... handlers) {
         pipeline.addLast(new FrameDecoder(accepted));
-        pipeline.addLast(connection);
+        pipeline.addLast(handlers);
         pipeline.addLast(CloseOnError.INSTANCE);
     }
 }

@@ -5,13 +5,12 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.netty.channel.ChannelPipeline;
 import io.raftlock.server.tls.TlsLinks;
 import io.raftlock.server.tls.TlsPort;
-import io.raftlock.server.wire.Sockets;
 
 /** Encrypts all connections between nodes, and has both ends show a certificate. */
 public record TlsTransport(TlsPort port, TlsLinks links) implements TransportSecurity {
     @Override
     public void secureInbound(ChannelPipeline pipeline) {
-        pipeline.addLast(port.entrance(refused -> Sockets.close(refused.channel())));
+        pipeline.addLast(port.entrance(PlainRefusal::replaceConnection));
     }
 
     @Override

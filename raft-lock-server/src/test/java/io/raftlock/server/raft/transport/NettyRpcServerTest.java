@@ -18,9 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.server.Patience;
-import io.raftlock.server.wire.SocketWriter;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +32,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -245,27 +242,6 @@ class NettyRpcServerTest {
                 socket.close();
             }
         }
-    }
-
-    @Test
-    void requestsOfAPeerThatDoesNotReadAnswersAreNotRead() {
-        EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline()
-                .addLast(
-                        new InboundConnection(
-                                channel,
-                                SocketWriter.past(channel),
-                                Map.of(),
-                                () -> SenderFilter.OPEN,
-                                Introductions.NONE));
-
-        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        channel.runPendingTasks();
-        assertThat(channel.config().isAutoRead()).isFalse();
-
-        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
-        channel.runPendingTasks();
-        assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     static Socket connect(NettyRpcServer server) throws IOException {

@@ -1,0 +1,101 @@
+package io.raftlock.server;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.lock.Access;
+import io.raftlock.server.lock.User;
+import io.raftlock.server.log.ReplicatedLog;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * What leaves a node open to strangers on other machines: no TLS, or no authentication. For use by
+ * any thread.
+ */
+final class Exposure implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
+
+    /** In which a follower that has found its leader learns the users. */
+    private static final int CATCH_UP_SECONDS = 10;
+
+    private final ServerConfig config;
+    private final ReplicatedLog log;
+    private final ScheduledExecutorService checks =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("exposure", true));
+
+    /** Owned by the thread that checks. */
+    private int secondsWithLeader;
+
+    Exposure(ServerConfig config, ReplicatedLog log) {
+        this.config = config;
+        this.log = log;
+    }
+
+    /**
+     * Returns it as a sentence without its subject, the node. Empty if there is none, or if it is
+     * meant.
+     */
+    static Optional<String> of(ServerConfig config, ReplicatedLog log) {
+        return Stream.concat(config.exposure().stream(), anonymous(config, log).stream())
+                .reduce((first, second) -> first + ", and " + second);
+    }
+
+    /** A node without a leader may not have read the users from its log yet. */
+    private static Optional<String> anonymous(ServerConfig config, ReplicatedLog log) {
+        return config.needsProtection() && hasLeader(log)
+                ? log.read(state -> anonymous(state.access()))
+                : Optional.empty();
+    }
+
+    private static Optional<String> anonymous(Access access) {
+        if (!access.isOn()) {
+            return Optional.of("serves callers without credentials, as the cluster has no users");
+        }
+        return Optional.ofNullable(access.find(User.ANYONE.id()))
+                .filter(anyone -> !anyone.rights().isEmpty())
+                .map(anyone -> "serves callers without credentials as the user \"anyone\"");
+    }
+
+    private static boolean hasLeader(ReplicatedLog log) {
+        return !log.leadership().leaderId().isEmpty();
+    }
+
+    /** Warns of missing TLS now, and of missing authentication when the node knows the users. */
+    void warn() {
+        config.exposure()
+                .ifPresent(plain -> logWarning(plain, "require \"tls\" (docs/security.md)"));
+        if (config.needsProtection()) {
+            Future<?> unused =
+                    checks.scheduleWithFixedDelay(this::checkUsers, 1, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    void checkUsers() {
+        if (log.isLeading() || (hasLeader(log) && ++secondsWithLeader >= CATCH_UP_SECONDS)) {
+            anonymous(config, log)
+                    .ifPresent(
+                            open -> logWarning(open, "give each client a user (docs/access.md)"));
+            close();
+        }
+    }
+
+    private static void logWarning(String exposure, String remedy) {
+        LOG.warn(
+                "this node {}: {}, or set \"insecure: true\" if it is meant; from version 1.0 on, nodes will refuse to serve like this",
+                exposure,
+                remedy);
+    }
+
+    @Override
+    public void close() {
+        checks.shutdown();
+    }
+}

@@ -1,0 +1,45 @@
+package io.raftlock.server.net;
+
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+
+/**
+ * Answers the first request with the reason why the caller is not served, and closes the
+ * connection.
+ */
+final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> {
+    private final Response.Refused refusal;
+
+    private RefusedConnection(ErrorCode code, String reason) {
+        refusal = new Response.Refused(code, reason);
+    }
+
+    static RefusedConnection withoutTls() {
+        return new RefusedConnection(
+                ErrorCode.UNSUPPORTED_VERSION,
+                "this node takes connections with TLS alone: configure the client for it");
+    }
+
+    static RefusedConnection beyondLimit(int maxConnections) {
+        return new RefusedConnection(
+                ErrorCode.BUSY,
+                "this node has reached its limits.connections of %d: close clients, or raise it"
+                        .formatted(maxConnections));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
+        ctx.writeAndFlush(new ResponseFrame(frame.callId(), refusal))
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close();
+    }
+}

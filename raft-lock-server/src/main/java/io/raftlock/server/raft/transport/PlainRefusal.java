@@ -1,0 +1,30 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.error.RaftError;
+import com.google.protobuf.Message;
+
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+
+/**
+ * Tells a caller without TLS that the port expects it, and closes the connection. Closing alone
+ * would not do: requests that were read already would still be served.
+ */
+final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
+    private static final Message EXPECTS_TLS =
+            InboundConnection.error(
+                    RaftError.EACCES,
+                    "this node takes connections with TLS alone: set \"tls\" on all nodes");
+
+    static void replaceConnection(ChannelPipeline pipeline) {
+        pipeline.replace(InboundConnection.class, null, new PlainRefusal());
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, Frame request) {
+        ctx.writeAndFlush(Frame.of(request.callId(), EXPECTS_TLS).encode(ctx.alloc()))
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftlock.server.wire;
+
+import io.netty.channel.Channel;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Says why the connections of a port were closed. Callers decide how often that happens, so the
+ * lines of a minute are limited. For use by any thread.
+ */
+public final class ConnectionLog {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final int MAX_LINES = 20;
+
+    private final String port;
+    private long minuteBeganNanos = System.nanoTime();
+    private int lines;
+
+    /**
+     * @param port its name, which begins each line
+     */
+    public ConnectionLog(String port) {
+        this.port = port;
+    }
+
+    /** Closes the connection, and logs why. */
+    public void close(Channel channel, String reason) {
+        if (channel.isOpen()) {
+            log(channel, reason, System.nanoTime());
+            Sockets.close(channel);
+        }
+    }
+
+    void log(Channel channel, String reason, long nowNanos) {
+        int count = count(nowNanos);
+        if (count <= MAX_LINES) {
+            LOG.warn(
+                    "{}: closed the connection with {}: {}{}",
+                    port,
+                    channel.remoteAddress(),
+                    reason.replaceAll("\\p{Cc}", "?"),
+                    count < MAX_LINES ? "" : "; further ones of this minute are not logged");
+        }
+    }
+
+    private synchronized int count(long nowNanos) {
+        if (nowNanos - minuteBeganNanos >= MINUTE_NANOS) {
+            minuteBeganNanos = nowNanos;
+            lines = 0;
+        }
+        return ++lines;
+    }
+}

@@ -1,0 +1,38 @@
+package io.raftlock.server.wire;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes a connection on which no complete request arrives in time. Its place is after the decoder,
+ * so that single bytes do not count. Owned by the event loop.
+ */
+public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
+    static final long SECONDS = 10;
+
+    private @Nullable Future<?> timer;
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        timer = ctx.executor().schedule(() -> ctx.close(), SECONDS, TimeUnit.SECONDS);
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object request) {
+        ctx.pipeline().remove(this);
+        ctx.fireChannelRead(request);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}
