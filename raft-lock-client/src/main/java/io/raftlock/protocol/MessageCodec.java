@@ -58,7 +58,7 @@ public final class MessageCodec {
                     OperatorCodec.write(out, (Request.TransferLeadership) request);
             case SET_QUOTA -> OperatorCodec.write(out, (Request.SetQuota) request);
             case LIST_QUOTAS -> OperatorCodec.write(out, (Request.ListQuotas) request);
-            case STATUS, MEMBERS, DESCRIBE_MEMBERSHIP -> {}
+            case STATUS, MEMBERS, DESCRIBE_EXPOSURE, DESCRIBE_MEMBERSHIP -> {}
         }
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
             OptionalFields.writeKnownMembers(out, frame.knownMembers());
@@ -128,6 +128,7 @@ public final class MessageCodec {
             case SESSIONS -> OperatorCodec.write(out, (Response.Sessions) response);
             case WAITS -> OperatorCodec.write(out, (Response.Waits) response);
             case QUOTAS -> OperatorCodec.write(out, (Response.Quotas) response);
+            case EXPOSURE -> FieldCodec.writeText(out, ((Response.Exposure) response).text());
             case SESSION_CLOSED, CANCELLED, RELEASED, LOCK_FREE, DONE -> {}
         }
         ClientAddresses members = frame.members();
@@ -192,6 +193,7 @@ public final class MessageCodec {
             case STATUS -> new Request.Status();
             case DESCRIBE -> new Request.Describe(FieldCodec.readName(in));
             case MEMBERS -> new Request.Members();
+            case DESCRIBE_EXPOSURE -> new Request.DescribeExposure();
             case CHANGE_MEMBERSHIP -> AdminCodec.readChangeMembership(in);
             case DESCRIBE_MEMBERSHIP -> new Request.DescribeMembership();
             case READ_BACKUP -> AdminCodec.readReadBackup(in);
@@ -251,6 +253,7 @@ public final class MessageCodec {
             case LOCK_FREE -> new Response.LockFree();
             case CHANGE_ACCEPTED -> new Response.ChangeAccepted(in.readLong());
             case DONE -> new Response.Done();
+            case EXPOSURE -> new Response.Exposure(FieldCodec.readText(in));
             case COUNTED -> new Response.Counted(in.readInt());
             case USERS -> UserCodec.readUsers(in);
             case RECALL -> RecallCodec.readRecall(in);

@@ -415,7 +415,7 @@ public sealed interface Request {
     }
 
     /**
-     * Asks the leader to begin a leadership transfer. Since version 2.
+     * Asks the leader to transfer leadership. Answered when its successor leads. Since version 2.
      *
      * @param memberId of its successor, or empty for any
      */
@@ -446,6 +446,15 @@ public sealed interface Request {
         @Override
         public Kind kind() {
             return Kind.LIST_QUOTAS;
+        }
+    }
+
+    /** Asks any node how it is open to strangers. Since version 2. */
+    record DescribeExposure() implements Request {
+
+        @Override
+        public Kind kind() {
+            return Kind.DESCRIBE_EXPOSURE;
         }
     }
 
@@ -511,7 +520,8 @@ public sealed interface Request {
         END_SESSION(32, 2),
         TRANSFER_LEADERSHIP(33, 2),
         SET_QUOTA(34, 2),
-        LIST_QUOTAS(35, 2);
+        LIST_QUOTAS(35, 2),
+        DESCRIBE_EXPOSURE(36, 2);
 
         private final int code;
         private final int version;
@@ -571,6 +581,7 @@ public sealed interface Request {
                 case 33 -> TRANSFER_LEADERSHIP;
                 case 34 -> SET_QUOTA;
                 case 35 -> LIST_QUOTAS;
+                case 36 -> DESCRIBE_EXPOSURE;
                 default -> throw new ProtocolException("unknown request kind " + code);
             };
         }

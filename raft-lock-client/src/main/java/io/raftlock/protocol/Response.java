@@ -432,6 +432,15 @@ public sealed interface Response {
         }
     }
 
+    /** How the node is open to strangers, for people; empty if it is not, or if that is meant. */
+    record Exposure(String text) implements Response {
+
+        @Override
+        public Kind kind() {
+            return Kind.EXPOSURE;
+        }
+    }
+
     Kind kind();
 
     /** The kinds of response, with their codes in the protocol. */
@@ -465,7 +474,8 @@ public sealed interface Response {
         LOCKS(27),
         SESSIONS(28),
         WAITS(29),
-        QUOTAS(30);
+        QUOTAS(30),
+        EXPOSURE(31);
 
         private final int code;
 
@@ -509,6 +519,7 @@ public sealed interface Response {
                 case 28 -> SESSIONS;
                 case 29 -> WAITS;
                 case 30 -> QUOTAS;
+                case 31 -> EXPOSURE;
                 default -> throw new ProtocolException("unknown response kind " + code);
             };
         }

@@ -199,6 +199,69 @@ class GoldenFramesTest {
                 new ResponseFrame(0x0A0B, new Response.LockFree(), members));
     }
 
+    static {
+        SessionId session = new SessionId(0x1001);
+        LockName name = new LockName("orders/42");
+        ClientMetadata client = new ClientMetadata("worker", "host-1", 4711);
+        Quota quota = new Quota(Quota.Scope.PREFIX, "orders/", Quota.Resource.WAITERS, 77);
+        LockParty holder = new LockParty(0x3003, session, client, "why", 1, 50, 0, 0x4FFF);
+        LockSummary lock =
+                new LockSummary(
+                        name,
+                        LockMode.Kind.MUTEX,
+                        List.of(holder),
+                        1,
+                        List.of(new LockParty(0, session, client, "", 1, 0, 0)),
+                        9);
+        Response.Recall recall = new Response.Recall(7, 0x3003, 5_000, "hung");
+        request(
+                "request.acquire.cached",
+                new Request.Acquire(
+                        session,
+                        7,
+                        5,
+                        true,
+                        new LockRequest(name, 3, 0, "why").withCaching(true, List.of(2L))));
+        request("request.renew_tokens", new Request.RenewTokens(session, 9, 8, name, 3, 0x3003));
+        request("request.in_use", new Request.InUse(session, name));
+        request("request.list_locks", new Request.ListLocks("secret", "orders/", "2-9", 100));
+        request("request.list_sessions", new Request.ListSessions("secret", "9", 100));
+        request("request.describe_waits", new Request.DescribeWaits("secret", "orders/"));
+        request("request.inspect_lock", new Request.InspectLock("secret", name));
+        request("request.describe_caller", new Request.DescribeCaller("secret"));
+        request(
+                "request.force_release",
+                new Request.ForceRelease("secret", name, 0x3003, 5_000, "hung"));
+        request("request.end_session", new Request.EndSession("secret", session, "hung"));
+        request("request.transfer_leadership", new Request.TransferLeadership("secret", "n2"));
+        request("request.set_quota", new Request.SetQuota("secret", quota));
+        request("request.list_quotas", new Request.ListQuotas("secret", 50));
+        request("request.describe_exposure", new Request.DescribeExposure());
+        response("response.recall", recall);
+        response(
+                "response.granted.cached",
+                new Response.Granted(new Response.Grant(7, 0x3003, 0, 0x3005, 4_091), 99));
+        response(
+                "response.kept_alive.recalled",
+                new Response.KeptAlive(99, List.of(), List.of(4L), List.of(recall)));
+        response(
+                "response.lock_held.cached",
+                new Response.LockHeld(0x3003, session, client, "why", 2, 0x4FFF));
+        response(
+                "response.lock_details.cached",
+                new Response.LockDetails(
+                        LockMode.Kind.MUTEX, 1, 99, List.of(holder), 1, List.of(), 0));
+        response("response.locks", new Response.Locks(99, List.of(lock), "2-9"));
+        response(
+                "response.sessions",
+                new Response.Sessions(
+                        List.of(new SessionSummary(session, client, "billing", 10_000, 20, 3, 4)),
+                        "9"));
+        response("response.waits", new Response.Waits(99, List.of(lock), true));
+        response("response.quotas", new Response.Quotas(List.of(new QuotaUsage(quota, 5))));
+        response("response.exposure", new Response.Exposure("has no TLS"));
+    }
+
     private static void change(String name, MembershipChange change) {
         request(
                 "request.change_membership." + name,

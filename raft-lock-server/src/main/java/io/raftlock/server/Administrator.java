@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Changes the members and makes backups, for operators. For use by any thread. */
+/** Changes the members and the leader, and makes backups, for operators. For use by any thread. */
 final class Administrator implements Administration {
     private final Optional<AdminSecret> secret;
     private final RaftGroup group;
@@ -46,9 +46,26 @@ final class Administrator implements Administration {
             change(change.change(), answer);
         } else if (request instanceof Request.ReadBackup read) {
             backups.read(read, named(answer));
+        } else if (request instanceof Request.TransferLeadership transfer) {
+            transfer(transfer.memberId(), named(answer));
         } else {
             answer.accept(new Response.Refused(ErrorCode.MALFORMED, "not a request of operators"));
         }
+    }
+
+    private void transfer(String memberId, Consumer<Response> answer) {
+        if (!group.isLeading()) {
+            answer.accept(new Response.NotLeader(""));
+            return;
+        }
+        group.transferLeadership(
+                memberId,
+                failure ->
+                        answer.accept(
+                                failure.isEmpty()
+                                        ? new Response.Done()
+                                        : new Response.Refused(
+                                                ErrorCode.CHANGE_REFUSED, failure.get())));
     }
 
     private void change(MembershipChange change, Consumer<Response> answer) {

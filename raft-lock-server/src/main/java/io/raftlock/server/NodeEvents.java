@@ -38,6 +38,7 @@ final class NodeEvents implements LogListener {
         this.tickThread = tickThread;
         this.frontEnd = frontEnd;
         this.metrics = metrics;
+        frontEnd.measureAcquires(metrics::acquired);
     }
 
     @Override
@@ -82,6 +83,7 @@ final class NodeEvents implements LogListener {
         // Only the leader has sessions connected to it, and measures their time.
         if (leading) {
             applied.notices().forEach(this::passOn);
+            applied.heldMillis().forEach(metrics::held);
         }
     }
 
@@ -91,6 +93,7 @@ final class NodeEvents implements LogListener {
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
             case WAITER_GRANTED -> frontEnd.waiterGranted((Notice.WaiterGranted) notice);
             case HOLD_ENDED -> frontEnd.holdEnded((Notice.HoldEnded) notice);
+            case HOLD_RECALLED -> frontEnd.holdRecalled((Notice.HoldRecalled) notice);
         }
     }
 

@@ -77,6 +77,7 @@ public final class FirstState {
                 Formats.NEWEST,
                 members,
                 copy.users(),
+                copy.quotas(),
                 copy.limits(),
                 copy.latches(),
                 List.of(),

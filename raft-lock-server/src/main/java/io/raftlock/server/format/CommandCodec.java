@@ -33,6 +33,10 @@ final class CommandCodec {
     private static final int COUNT_DOWN = 18;
     private static final int OPEN_SESSION_OF_USER = 19;
     private static final int CHANGE_USER = 20;
+    private static final int ACQUIRE_WITH_CACHING = 21;
+    private static final int RENEW_TOKENS = 22;
+    private static final int FORCE_RELEASE = 23;
+    private static final int SET_QUOTA = 24;
 
     private CommandCodec() {}
 
@@ -58,6 +62,10 @@ final class CommandCodec {
             case STAMP -> STAMP;
             case RAISE_FORMAT -> RAISE_FORMAT;
             case SET_MEMBERSHIP -> SET_MEMBERSHIP;
+            case ACQUIRE_WITH_CACHING -> ACQUIRE_WITH_CACHING;
+            case RENEW_TOKENS -> RENEW_TOKENS;
+            case FORCE_RELEASE -> FORCE_RELEASE;
+            case SET_QUOTA -> SET_QUOTA;
             case MALFORMED -> MALFORMED;
         };
     }
@@ -72,7 +80,8 @@ final class CommandCodec {
             case CHECKPOINT_TTL -> writeCheckpointTtl(out, (Command.CheckpointTtl) command);
             case RESET_TTL -> out.writeLong(((Command.ResetTtl) command).session().value());
             case ACQUIRE -> writeAcquire(out, (Command.Acquire) command);
-            case ACQUIRE_WITH_OPTIONS -> writeWithOptions(out, (Command.Acquire) command);
+            case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING ->
+                    writeWithOptions(out, (Command.Acquire) command);
             case EXTEND_HOLD -> writeExtendHold(out, (Command.ExtendHold) command);
             case DETACH_HOLD -> writeDetachHold(out, (Command.DetachHold) command);
             case TAKE_UP -> writeTakeUp(out, (Command.TakeUp) command);
@@ -84,6 +93,9 @@ final class CommandCodec {
             case RAISE_FORMAT -> out.writeByte(((Command.RaiseFormat) command).format());
             case SET_MEMBERSHIP ->
                     MembershipCodec.write(out, ((Command.SetMembership) command).membership());
+            case RENEW_TOKENS -> RecallCodec.write(out, (Command.RenewTokens) command);
+            case FORCE_RELEASE -> RecallCodec.write(out, (Command.ForceRelease) command);
+            case SET_QUOTA -> QuotaCodec.write(out, ((Command.SetQuota) command).quota());
             case STAMP, MALFORMED -> {}
         }
     }
@@ -97,6 +109,10 @@ final class CommandCodec {
             case EXPIRE_SESSION -> new Command.ExpireSession(readSession(in), in.readLong());
             case ACQUIRE -> readAcquire(in, OptionsCodec.Options.NONE);
             case ACQUIRE_WITH_OPTIONS -> readAcquire(in, OptionsCodec.read(in));
+            case ACQUIRE_WITH_CACHING -> readAcquire(in, OptionsCodec.readWithCaching(in));
+            case RENEW_TOKENS -> RecallCodec.readRenewTokens(in);
+            case FORCE_RELEASE -> RecallCodec.readForceRelease(in);
+            case SET_QUOTA -> new Command.SetQuota(QuotaCodec.read(in));
             case EXTEND_HOLD -> readExtendHold(in);
             case DETACH_HOLD -> readDetachHold(in);
             case TAKE_UP -> readTakeUp(in);
@@ -313,8 +329,7 @@ final class CommandCodec {
         out.writeLong(expire.token());
     }
 
-    private static void writeNumbered(FieldWriter out, Command.Numbered command)
-            throws IOException {
+    static void writeNumbered(FieldWriter out, Command.Numbered command) throws IOException {
         out.writeLong(command.session().value());
         out.writeLong(command.number());
         out.writeLong(command.answeredUpTo());

@@ -19,7 +19,9 @@ final class OptionsCodec {
     private static final int MIN_HOLD = 2;
     private static final int OTHERS = 4;
     private static final int UNTIMED = 8;
-    private static final int ALL = MODE | MIN_HOLD | OTHERS | UNTIMED;
+    private static final int CACHED = 16;
+    private static final int IN_USE = 32;
+    private static final int BEFORE_CACHING = MODE | MIN_HOLD | OTHERS | UNTIMED;
 
     private OptionsCodec() {}
 
@@ -35,7 +37,9 @@ final class OptionsCodec {
                 (hasMode ? MODE : 0)
                         | (terms.minHoldMillis() == 0 ? 0 : MIN_HOLD)
                         | (terms.others().isEmpty() ? 0 : OTHERS)
-                        | (terms.isUntimed() ? UNTIMED : 0));
+                        | (terms.isUntimed() ? UNTIMED : 0)
+                        | (terms.isCached() ? CACHED : 0)
+                        | (terms.inUse().isEmpty() ? 0 : IN_USE));
         if (hasMode) {
             out.writeByte(mode.kind().code());
             out.writeInt(mode.permits());
@@ -50,17 +54,43 @@ final class OptionsCodec {
                 out.writeName(name);
             }
         }
+        if (!terms.inUse().isEmpty()) {
+            out.writeShort(terms.inUse().size());
+            for (long number : terms.inUse()) {
+                out.writeLong(number);
+            }
+        }
     }
 
     static Options read(FieldReader in) throws IOException {
+        return read(in, BEFORE_CACHING);
+    }
+
+    static Options readWithCaching(FieldReader in) throws IOException {
+        return read(in, BEFORE_CACHING | CACHED | IN_USE);
+    }
+
+    private static Options read(FieldReader in, int known) throws IOException {
         int options = in.readByte();
-        if (options > ALL) {
+        if (options > known) {
             throw new UnreadableException("unknown options of an acquire: " + options);
         }
         LockMode mode = (options & MODE) == 0 ? LockMode.MUTEX : readMode(in);
         long minHoldMillis = (options & MIN_HOLD) == 0 ? 0 : in.readLong();
         List<LockName> others = (options & OTHERS) == 0 ? List.of() : readNames(in);
-        return new Options(mode, AcquireTerms.of(minHoldMillis, others, (options & UNTIMED) != 0));
+        List<Long> inUse = (options & IN_USE) == 0 ? List.of() : readNumbers(in);
+        return new Options(
+                mode,
+                AcquireTerms.of(minHoldMillis, others, (options & UNTIMED) != 0)
+                        .withCaching((options & CACHED) != 0, inUse));
+    }
+
+    private static List<Long> readNumbers(FieldReader in) throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        for (int left = in.readShort(); left > 0; left--) {
+            numbers.add(in.readLong());
+        }
+        return numbers;
     }
 
     private static LockMode readMode(FieldReader in) throws IOException {

@@ -18,10 +18,18 @@ final class OutcomeCodec {
     private static final int DONE = 8;
     private static final int OVERTAKEN = 9;
     private static final int COUNTED = 10;
+    private static final int OVER_QUOTA = 11;
 
     private OutcomeCodec() {}
 
     static void write(FieldWriter out, Outcome outcome) throws IOException {
+        if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.LIMIT_REACHED
+                && !refused.detail().isEmpty()) {
+            out.writeByte(OVER_QUOTA);
+            out.writeText(refused.detail());
+            return;
+        }
         out.writeByte(code(outcome.kind()));
         switch (outcome.kind()) {
             case SESSION_OPENED -> writeSessionOpened(out, (Outcome.SessionOpened) outcome);
@@ -44,6 +52,7 @@ final class OutcomeCodec {
             case CANCELLED -> new Outcome.Cancelled();
             case RELEASED -> new Outcome.Released();
             case REFUSED -> readRefused(in);
+            case OVER_QUOTA -> new Outcome.Refused(ErrorCode.LIMIT_REACHED, in.readText());
             case COUNTED -> new Outcome.Counted(in.readCount());
             case DONE -> new Outcome.Done();
             case OVERTAKEN -> new Outcome.Overtaken();
@@ -71,7 +80,7 @@ final class OutcomeCodec {
         if (refused.code() == ErrorCode.DEADLOCK) {
             out.writeText(refused.detail());
         } else {
-            Invariant.check(refused.detail().isEmpty(), "only a deadlock needs details");
+            Invariant.check(refused.detail().isEmpty(), "other refusals have no details");
         }
     }
 

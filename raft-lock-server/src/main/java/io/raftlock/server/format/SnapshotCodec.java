@@ -4,6 +4,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Quota;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
@@ -11,9 +12,11 @@ import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Membership;
+import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
 import java.io.IOException;
@@ -129,6 +132,9 @@ public final class SnapshotCodec {
                 hasKinds(format)
                         ? readList(in.readCount(), () -> UserCodec.readUser(in))
                         : List.of(),
+                hasRecalls(format)
+                        ? readList(in.readCount(), () -> QuotaCodec.read(in))
+                        : List.of(),
                 hasKinds(format)
                         ? readList(
                                 in.readCount(),
@@ -146,10 +152,19 @@ public final class SnapshotCodec {
     }
 
     private static void writeSessionless(FieldWriter out, Snapshot snapshot) throws IOException {
+        Invariant.check(
+                hasRecalls(snapshot.format()) || snapshot.quotas().isEmpty(),
+                "quotas come with later formats");
         if (hasKinds(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
                 UserCodec.write(out, user);
+            }
+            if (hasRecalls(snapshot.format())) {
+                out.writeInt(snapshot.quotas().size());
+                for (Quota quota : snapshot.quotas()) {
+                    QuotaCodec.write(out, quota);
+                }
             }
             out.writeInt(snapshot.limits().size());
             for (SemaphoreLimit limit : snapshot.limits()) {
@@ -195,6 +210,18 @@ public final class SnapshotCodec {
             out.writeLong(answer.number());
             OutcomeCodec.write(out, answer.outcome());
         }
+        if (hasRecalls(format)) {
+            out.writeInt(session.recalls().size());
+            for (Recall recall : session.recalls()) {
+                RecallCodec.write(out, recall);
+            }
+        } else {
+            Invariant.check(session.recalls().isEmpty(), "recalls come with later formats");
+        }
+    }
+
+    private static boolean hasRecalls(int format) {
+        return format >= Snapshot.RECALLS_FORMAT;
     }
 
     private static boolean hasMembership(int format) {
@@ -215,7 +242,10 @@ public final class SnapshotCodec {
                 in.readLong(),
                 hasCheckpoints(format) ? in.readLong() : 0,
                 in.readLong(),
-                readList(in.readCount(), () -> readAnswer(in)));
+                readList(in.readCount(), () -> readAnswer(in)),
+                hasRecalls(format)
+                        ? readList(in.readCount(), () -> RecallCodec.readRecall(in))
+                        : List.of());
     }
 
     private static SessionRecord.Answer readAnswer(FieldReader in) throws IOException {
@@ -238,6 +268,10 @@ public final class SnapshotCodec {
                 Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
             }
             out.writeLong(hold.deadlineMillis());
+            if (hold.claim().lock().terms().isCached()) {
+                out.writeLong(hold.spare().first());
+                out.writeInt(hold.spare().count());
+            }
         }
         out.writeInt(lock.waiters().size());
         for (Claim waiter : lock.waiters()) {
@@ -261,17 +295,24 @@ public final class SnapshotCodec {
     }
 
     private static Grant readHold(FieldReader in, int format, LockName name) throws IOException {
+        Claim claim = readClaim(in, format, name);
         return new Grant(
-                readClaim(in, format, name),
+                claim,
                 in.readLong(),
                 hasKinds(format) ? in.readLong() : 0,
-                in.readLong());
+                in.readLong(),
+                claim.lock().terms().isCached()
+                        ? new SpareTokens(in.readLong(), in.readCount())
+                        : SpareTokens.NONE);
     }
 
     private static void writeClaim(FieldWriter out, int format, LockRecord lock, Claim claim)
             throws IOException {
         LockRequest request = claim.lock();
         Invariant.check(request.names().contains(lock.name()), "a claim is for its lock");
+        Invariant.check(
+                hasRecalls(format) || !request.terms().hasCaching(),
+                "cached locks come with later formats");
         if (hasKinds(format)) {
             OptionsCodec.write(out, request);
             if (request.isSet()) {
@@ -292,7 +333,7 @@ public final class SnapshotCodec {
 
     private static Claim readClaim(FieldReader in, int format, LockName lock) throws IOException {
         OptionsCodec.Options options =
-                hasKinds(format) ? OptionsCodec.read(in) : OptionsCodec.Options.NONE;
+                hasKinds(format) ? OptionsCodec.readWithCaching(in) : OptionsCodec.Options.NONE;
         LockName name = options.terms().others().isEmpty() ? lock : in.readName();
         return new Claim(
                 CommandCodec.readSession(in),

@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
@@ -59,6 +60,15 @@ public final class Access {
     /** Returns the users after that name, in the order of their names. */
     public List<User> after(String name, int most) {
         return byName.tailMap(name, false).values().stream().limit(most).toList();
+    }
+
+    /**
+     * Returns the name by which quotas know a client: that of its user, as any other can be made
+     * up.
+     */
+    public String clientName(long userId, ClientMetadata client) {
+        User user = find(userId);
+        return user == null || user.isAnyone() ? client.name() : user.name();
     }
 
     List<User> snapshot() {

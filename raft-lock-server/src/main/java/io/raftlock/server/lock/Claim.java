@@ -33,6 +33,15 @@ public record Claim(SessionId session, long number, LockRequest lock) {
         return lock.names();
     }
 
+    int lockCount() {
+        return 1 + lock.terms().others().size();
+    }
+
+    /** Whether the owner has said that it uses this cached hold while it waits. */
+    boolean uses(Claim hold) {
+        return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
+    }
+
     Owner owner() {
         return new Owner(session, lock.owner());
     }

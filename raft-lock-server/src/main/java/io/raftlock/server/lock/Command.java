@@ -5,6 +5,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
@@ -87,6 +88,9 @@ public sealed interface Command {
             implements Numbered {
         @Override
         public Kind kind() {
+            if (lock.terms().hasCaching()) {
+                return Kind.ACQUIRE_WITH_CACHING;
+            }
             return lock.mode().equals(LockMode.MUTEX) && lock.terms().equals(AcquireTerms.NONE)
                     ? Kind.ACQUIRE
                     : Kind.ACQUIRE_WITH_OPTIONS;
@@ -293,6 +297,53 @@ public sealed interface Command {
         }
     }
 
+    /** Asks for new spare tokens of a cached lock. */
+    record RenewTokens(
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            long owner,
+            long token)
+            implements Numbered {
+        @Override
+        public List<LockName> used() {
+            return List.of(name);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.RENEW_TOKENS;
+        }
+    }
+
+    /**
+     * An operator takes a lock from its holders.
+     *
+     * @param token of the holds to end, or 0 for all
+     * @param graceMillis in which they may finish
+     */
+    record ForceRelease(LockName name, long token, long graceMillis, String reason)
+            implements Command {
+        boolean isFor(Grant hold) {
+            return token == 0 || (hold.token() <= token && token <= hold.lastToken());
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.FORCE_RELEASE;
+        }
+    }
+
+    /** Sets or removes a quota. */
+    record SetQuota(Quota quota) implements Command {
+
+        @Override
+        public Kind kind() {
+            return Kind.SET_QUOTA;
+        }
+    }
+
     /** Bytes in the log that are not a command: refused, on every node alike. */
     record Malformed() implements Command {
         @Override
@@ -337,6 +388,11 @@ public sealed interface Command {
         COUNT_DOWN(Snapshot.KINDS_FORMAT),
         OPEN_SESSION_OF_USER(Snapshot.KINDS_FORMAT),
         CHANGE_USER(Snapshot.KINDS_FORMAT),
+        /** An acquire that caches its lock, or names cached locks in use. */
+        ACQUIRE_WITH_CACHING(Snapshot.RECALLS_FORMAT),
+        RENEW_TOKENS(Snapshot.RECALLS_FORMAT),
+        FORCE_RELEASE(Snapshot.RECALLS_FORMAT),
+        SET_QUOTA(Snapshot.RECALLS_FORMAT),
         MALFORMED(1);
 
         private final int format;

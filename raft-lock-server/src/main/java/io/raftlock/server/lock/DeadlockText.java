@@ -42,7 +42,7 @@ final class DeadlockText {
                         claim.session());
     }
 
-    private static String shortened(String text) {
+    static String shortened(String text) {
         return text.codePointCount(0, text.length()) <= MAX_NAME_CHARS
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, MAX_NAME_CHARS)) + "…";

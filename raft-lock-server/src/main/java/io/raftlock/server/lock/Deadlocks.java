@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds owners that would wait for each other for ever. Only a new wait can bring that about, so
@@ -19,7 +21,8 @@ import java.util.Set;
  *
  * <p>An owner is stuck if it waits without a time limit, and the owners that are not stuck cannot
  * free what it waits for, whatever they do. So a cycle through one permit of a semaphore is no
- * deadlock if somebody else can return another one. Holds that end by themselves never block.
+ * deadlock if somebody else can return another one. Holds that end by themselves never block. A
+ * cached lock blocks only while an owner that waits says that it uses it.
  */
 final class Deadlocks {
     /** How many holds and waits are looked at. A larger deadlock is not found. */
@@ -27,6 +30,9 @@ final class Deadlocks {
 
     private final Locks locks;
     private int steps;
+
+    /** The wait that is being checked. */
+    private @Nullable Claim asking;
 
     Deadlocks(Locks locks) {
         this.locks = locks;
@@ -47,6 +53,7 @@ final class Deadlocks {
      */
     List<Link> closedBy(Claim claim) {
         steps = 0;
+        asking = claim;
         LinkedHashMap<Owner, Claim> stuck = new LinkedHashMap<>();
         stuck.put(claim.owner(), claim);
         ArrayDeque<Claim> open = new ArrayDeque<>(List.of(claim));
@@ -121,7 +128,28 @@ final class Deadlocks {
         steps += lock.holdCount();
         return steps > MAX_STEPS
                 ? List.of()
-                : lock.grants().stream().filter(hold -> !hold.hasDeadline()).toList();
+                : lock.grants().stream()
+                        .filter(hold -> !hold.hasDeadline())
+                        .flatMap(this::asUsed)
+                        .toList();
+    }
+
+    /** Returns the hold as that of the owner who uses it, or nothing if a recall can end it. */
+    private Stream<Grant> asUsed(Grant hold) {
+        if (!hold.isCached()) {
+            return Stream.of(hold);
+        }
+        Claim cached = hold.claim();
+        Claim user =
+                asking != null && asking.uses(cached)
+                        ? asking
+                        : locks.blockedOwners().userOf(cached);
+        if (user == null) {
+            return Stream.empty();
+        }
+        LockRequest used = new LockRequest(cached.name(), user.lock().owner(), 0, "");
+        return Stream.of(
+                new Grant(new Claim(cached.session(), cached.number(), used), hold.token(), 0));
     }
 
     /**

@@ -86,4 +86,8 @@ final class FairQueue {
     List<Claim> copy() {
         return List.copyOf(waiters.values());
     }
+
+    List<Claim> first(int most) {
+        return most >= size() ? copy() : waiters.values().stream().limit(most).toList();
+    }
 }

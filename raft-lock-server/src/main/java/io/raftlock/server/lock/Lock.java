@@ -80,8 +80,13 @@ final class Lock {
 
     /** Returns all holds, the oldest first. */
     List<Grant> grants() {
+        return grants(Integer.MAX_VALUE);
+    }
+
+    /** Returns the oldest holds; at least one if there is one. */
+    List<Grant> grants(int most) {
         if (holds != null) {
-            return holds.copy();
+            return holds.first(most);
         }
         return grant == null ? List.of() : List.of(grant);
     }
@@ -159,7 +164,9 @@ final class Lock {
             return ErrorCode.ALREADY_HELD;
         }
         if (holds == null || mode.kind() != LockMode.Kind.READ_WRITE) {
-            return isHeldBy(owner) ? ErrorCode.ALREADY_HELD : null;
+            // Another owner of its client may be using a cached lock.
+            boolean isCached = grant != null && grant.claim().lock().terms().isCached();
+            return isHeldBy(owner) && !isCached ? ErrorCode.ALREADY_HELD : null;
         }
         if (holds.of(owner, mode.equals(LockMode.WRITE)) != null) {
             return ErrorCode.ALREADY_HELD;
@@ -226,7 +233,12 @@ final class Lock {
 
     /** Returns all waiters in their order; a reader that upgrades is the first. */
     List<Claim> waiting() {
-        List<Claim> queue = waiters == null ? List.of() : waiters.copy();
+        return waiting(Integer.MAX_VALUE);
+    }
+
+    /** Returns the first waiters. */
+    List<Claim> waiting(int most) {
+        List<Claim> queue = waiters == null ? List.of() : waiters.first(most);
         Claim upgrade = holds == null ? null : holds.upgrade();
         if (upgrade == null) {
             return queue;
@@ -234,7 +246,7 @@ final class Lock {
         List<Claim> all = new ArrayList<>(queue.size() + 1);
         all.add(upgrade);
         all.addAll(queue);
-        return all;
+        return all.subList(0, Math.min(most, all.size()));
     }
 
     // -- changes

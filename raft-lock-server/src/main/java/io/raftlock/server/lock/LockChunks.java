@@ -43,7 +43,7 @@ final class LockChunks {
         if (isNew(lock)) {
             newest.set(LockChunk.indexOf(lock, newest), replacement);
         } else {
-            int index = indexOfChunkWith(lock);
+            int index = indexOfChunkWith(lock.sequence());
             chunks.set(index, chunks.get(index).replace(lock, replacement));
         }
     }
@@ -52,7 +52,7 @@ final class LockChunks {
         if (isNew(lock)) {
             newest.remove(LockChunk.indexOf(lock, newest));
         } else {
-            removeFromChunk(lock, indexOfChunkWith(lock));
+            removeFromChunk(lock, indexOfChunkWith(lock.sequence()));
         }
     }
 
@@ -82,19 +82,37 @@ final class LockChunks {
         return !newest.isEmpty() && newest.get(0).sequence() <= lock.sequence();
     }
 
-    private int indexOfChunkWith(Lock lock) {
+    private int indexOfChunkWith(long sequence) {
         Invariant.check(!chunks.isEmpty(), "a lock is in a chunk");
         int low = 0;
         int high = chunks.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (chunks.get(middle).get(0).sequence() <= lock.sequence()) {
+            if (chunks.get(middle).get(0).sequence() <= sequence) {
                 low = middle;
             } else {
                 high = middle - 1;
             }
         }
         return low;
+    }
+
+    /** Returns the next locks in sequence. The one with this sequence may be gone. */
+    List<Lock> after(long sequence, int most) {
+        List<LockChunk> rest =
+                chunks.isEmpty()
+                        ? chunks
+                        : chunks.subList(indexOfChunkWith(sequence), chunks.size());
+        List<Lock> next = new ArrayList<>();
+        for (int at = 0; at <= rest.size() && next.size() < most; at++) {
+            LockChunk chunk = at < rest.size() ? rest.get(at) : new LockChunk(newest);
+            for (int index = 0; index < chunk.size() && next.size() < most; index++) {
+                if (chunk.get(index).sequence() > sequence) {
+                    next.add(chunk.get(index));
+                }
+            }
+        }
+        return next;
     }
 
     /** Returns the locks as they are now, for any thread to read. */

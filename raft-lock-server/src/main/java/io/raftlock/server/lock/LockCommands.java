@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
@@ -17,6 +18,8 @@ final class LockCommands {
     private final Sessions sessions;
     private final Locks locks;
     private final Deadlocks deadlocks;
+    private final Recalls recalls;
+    private final Quotas quotas;
 
     /** Added to every token. */
     private final long epochBase;
@@ -24,8 +27,11 @@ final class LockCommands {
     private long clockMillis;
     private int format;
     private List<Notice> notices = List.of();
+    private List<Long> heldMillis = List.of();
 
-    LockCommands(Sessions sessions, Locks locks, long epochBase) {
+    LockCommands(Sessions sessions, Locks locks, Recalls recalls, Quotas quotas, long epochBase) {
+        this.recalls = recalls;
+        this.quotas = quotas;
         this.sessions = sessions;
         this.locks = locks;
         this.epochBase = epochBase;
@@ -37,12 +43,13 @@ final class LockCommands {
      *
      * @param clockMillis the cluster clock
      * @param format that all members can read
-     * @param notices gets the effects on others
+     * @param effect of the entry, which the command adds to
      */
-    void begin(long clockMillis, int format, List<Notice> notices) {
+    void begin(long clockMillis, int format, Applied effect) {
         this.clockMillis = clockMillis;
         this.format = format;
-        this.notices = notices;
+        notices = effect.notices();
+        heldMillis = effect.heldMillis();
     }
 
     /** Ends all holds and waits of sessions that end together. */
@@ -70,12 +77,20 @@ final class LockCommands {
         }
     }
 
-    /** Ends all waits for locks that their users may no longer acquire. */
+    /**
+     * Ends all waits for locks that their users may no longer acquire, and recalls those that they
+     * cache.
+     */
     void denyWaits(LogPosition at, Access access) {
         List<LockName> awaited = new ArrayList<>();
         for (Session session : sessions.all()) {
             for (Claim claim : session.claims()) {
-                if (!access.mayAcquire(session, claim.names()) && !locks.isHeldBy(claim)) {
+                if (access.mayAcquire(session, claim.names())) {
+                    continue;
+                }
+                if (locks.isHeldBy(claim)) {
+                    recalls.recall(claim.lock(), notices);
+                } else {
                     stopWaiting(session, claim);
                     session.requests()
                             .update(claim.number(), new Outcome.Refused(ErrorCode.DENIED));
@@ -89,7 +104,8 @@ final class LockCommands {
     /** Carries out a request that has not been here before. */
     Outcome perform(LogPosition at, Session session, Command.Numbered command) {
         return switch (command.kind()) {
-            case ACQUIRE, ACQUIRE_WITH_OPTIONS -> acquire(at, session, (Command.Acquire) command);
+            case ACQUIRE, ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING ->
+                    acquire(at, session, (Command.Acquire) command);
             case CANCEL_ACQUIRE -> cancelAcquire(at, session, (Command.CancelAcquire) command);
             case RELEASE -> release(at, session, (Command.Release) command);
             case EXTEND_HOLD -> extendHold(session, (Command.ExtendHold) command);
@@ -97,7 +113,10 @@ final class LockCommands {
             case TAKE_UP -> takeUp(at, session, (Command.TakeUp) command);
             case RESIZE_SEMAPHORE -> resizeSemaphore(at, (Command.ResizeSemaphore) command);
             case COUNT_DOWN -> countDown(at, (Command.CountDown) command);
+            case RENEW_TOKENS -> renewTokens(session, (Command.RenewTokens) command);
             case OPEN_SESSION,
+                    FORCE_RELEASE,
+                    SET_QUOTA,
                     OPEN_SESSION_OF_USER,
                     CHANGE_USER,
                     CLOSE_SESSION,
@@ -118,6 +137,11 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         Claim claim = new Claim(session.id(), acquire.number(), acquire.lock());
+        Outcome overQuota = quotas.objectionToLocks(session, claim);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        recalls.recall(acquire.lock(), notices);
         ErrorCode objection = locks.objectionTo(claim);
         if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             objection = objectionToLatch(claim.name(), acquire.lock().mode().limit());
@@ -141,7 +165,13 @@ final class LockCommands {
         if (locks.isFull(claim)) {
             return new Outcome.Refused(ErrorCode.QUEUE_FULL);
         }
-        if (claim.lock().terms().isUntimed() && session.mayHaveClaims(claim.lock().owner())) {
+        Outcome overQuota = quotas.objectionToWait(session, claim);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        AcquireTerms terms = claim.lock().terms();
+        if (terms.isUntimed()
+                && (!terms.inUse().isEmpty() || session.mayHaveClaims(claim.lock().owner()))) {
             List<Deadlocks.Link> cycle = deadlocks.closedBy(claim);
             if (!cycle.isEmpty()) {
                 return new Outcome.Refused(
@@ -149,6 +179,7 @@ final class LockCommands {
             }
         }
         session.add(claim);
+        session.waitBegan(claim);
         return new Outcome.Queued(locks.enqueue(claim));
     }
 
@@ -181,6 +212,15 @@ final class LockCommands {
         return new Outcome.Released();
     }
 
+    private Outcome renewTokens(Session session, Command.RenewTokens renew) {
+        Grant hold = find(renew.name(), session, renew.owner(), renew.token());
+        if (hold == null) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        recalls.offerTokens(hold.claim());
+        return new Outcome.Granted(hold.token(), hold.deadlineMillis());
+    }
+
     private Outcome extendHold(Session session, Command.ExtendHold extend) {
         if (extend.holdMillis() <= 0 || extend.holdMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
@@ -189,7 +229,9 @@ final class LockCommands {
         if (hold == null || hold.isExpired(clockMillis)) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        Grant extended = hold.until(clockMillis + extend.holdMillis());
+        Recall forced = session.recalls().forced(hold.claim().number());
+        long latestMillis = forced == null ? Long.MAX_VALUE : forced.deadlineMillis();
+        Grant extended = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));
         locks.replace(hold, extended);
         return new Outcome.Granted(extended.token(), extended.deadlineMillis());
     }
@@ -202,7 +244,9 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         Grant hold = find(detach.name(), session, detach.owner(), detach.token());
-        if (hold == null || hold.isExpired(clockMillis)) {
+        if (hold == null
+                || hold.isExpired(clockMillis)
+                || session.recalls().forced(hold.claim().number()) != null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         if (!RequestBounds.canBeReserved(hold.claim().lock())) {
@@ -233,6 +277,10 @@ final class LockCommands {
         }
         if (lock.isAwaitedBy(claim.owner())) {
             return new Outcome.Refused(ErrorCode.ALREADY_HELD);
+        }
+        Outcome overQuota = quotas.objectionToLocks(session, claim);
+        if (overQuota != null) {
+            return overQuota;
         }
         Grant grant = grant(at, claim);
         locks.replace(reserved, grant);
@@ -309,16 +357,26 @@ final class LockCommands {
                 locks.passOn(claim, next -> grantWaiter(at, next));
                 continue;
             }
-            // An extension may have set an end before that of the shortest hold.
-            endHold(at, sessions.get(claim.session()), claim);
-            notices.add(
-                    new Notice.HoldEnded(
-                            claim.session(),
-                            claim.number(),
-                            hold.token(),
-                            EndReason.MAX_HOLD_REACHED));
+            expire(at, sessions.get(claim.session()), hold);
         }
         return new Outcome.Done();
+    }
+
+    private void expire(LogPosition at, Session session, Grant hold) {
+        long number = hold.claim().number();
+        Recall forced = session.recalls().forced(number);
+        if (forced != null) {
+            session.recalls().put(new Recall(number, hold.token(), forced.graceEndMillis(), true));
+            // Before the next grant: a client of version 1 has not heard the recall.
+            notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
+        }
+        // An extension may have set an end before that of the shortest hold.
+        endHold(at, session, hold.claim());
+        if (forced == null) {
+            notices.add(
+                    new Notice.HoldEnded(
+                            session.id(), number, hold.token(), EndReason.MAX_HOLD_REACHED));
+        }
     }
 
     // -- holds and waits
@@ -336,6 +394,7 @@ final class LockCommands {
 
     private void stopWaiting(Session session, Claim claim) {
         locks.dequeue(claim);
+        session.waitEnded(claim);
         session.remove(claim);
     }
 
@@ -343,7 +402,10 @@ final class LockCommands {
     private void endHold(LogPosition at, Session session, Claim claim) {
         Grant hold = locks.grantOf(claim);
         Grant rest = hold == null ? null : hold.withoutSession(clockMillis);
-        if (hold != null && rest != null) {
+        if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
+            heldMillis.add(clockMillis - hold.sinceMillis());
+        }
+        if (hold != null && rest != null && session.recalls().forced(claim.number()) == null) {
             session.remove(claim);
             locks.replace(hold, rest);
         } else {
@@ -359,8 +421,10 @@ final class LockCommands {
     private Grant grantWaiter(LogPosition at, Claim next) {
         Grant grant = grant(at, next);
         Outcome.Granted granted = new Outcome.Granted(grant.token(), grant.deadlineMillis());
+        Session session = sessions.get(next.session());
+        session.waitEnded(next);
         // A retry must learn of the grant, not that the request was queued.
-        sessions.get(next.session()).requests().update(next.number(), granted);
+        session.requests().update(next.number(), granted);
         notices.add(
                 new Notice.WaiterGranted(
                         next.session(), next.number(), grant.token(), grant.deadlineMillis()));
@@ -372,6 +436,7 @@ final class LockCommands {
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
         // Older snapshots have no place for it, and all nodes must agree.
         long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
+        recalls.offerTokens(claim);
         return new Grant(claim, epochBase + at.value(), sinceMillis, deadlineMillis);
     }
 }

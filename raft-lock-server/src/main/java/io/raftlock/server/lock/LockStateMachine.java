@@ -24,6 +24,8 @@ public final class LockStateMachine {
     private final Access access;
     private final Sessions sessions = new Sessions();
     private final Locks locks = new Locks();
+    private final Recalls recalls = new Recalls(sessions, locks);
+    private final Quotas quotas;
     private final LockCommands lockCommands;
 
     /**
@@ -47,14 +49,18 @@ public final class LockStateMachine {
     /** Makes a state machine that continues from the snapshot. */
     public LockStateMachine(Snapshot from) {
         epochBase = from.epochBase();
-        lockCommands = new LockCommands(sessions, locks, epochBase);
+        quotas = new Quotas(from.quotas(), sessions, locks);
+        lockCommands = new LockCommands(sessions, locks, recalls, quotas, epochBase);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
         graceEndMillis = from.graceEndMillis();
         format = from.format();
         membership = from.membership();
         access = new Access(from.users());
-        from.sessions().forEach(saved -> sessions.add(new Session(saved)));
+        for (SessionRecord saved : from.sessions()) {
+            String client = access.clientName(saved.user(), saved.metadata());
+            sessions.add(new Session(saved, sessions.join(client)));
+        }
         from.limits().forEach(limit -> locks.limits().set(limit.name(), limit.permits()));
         from.latches().forEach(locks.latches()::put);
         from.locks().forEach(this::restore);
@@ -62,13 +68,17 @@ public final class LockStateMachine {
 
     private void restore(LockRecord saved) {
         locks.restore(saved);
-        saved.holds().forEach(hold -> addToSession(saved, hold.claim()));
-        saved.waiters().forEach(waiter -> addToSession(saved, waiter));
-    }
-
-    private void addToSession(LockRecord saved, Claim claim) {
-        if (!claim.isReservation() && Locks.isCounted(claim, saved.name())) {
-            sessions.get(claim.session()).add(claim);
+        for (Grant hold : saved.holds()) {
+            if (!hold.isReservation() && Locks.isCounted(hold.claim(), saved.name())) {
+                sessions.get(hold.claim().session()).add(hold.claim());
+            }
+        }
+        for (Claim waiter : saved.waiters()) {
+            if (Locks.isCounted(waiter, saved.name())) {
+                Session session = sessions.get(waiter.session());
+                session.add(waiter);
+                session.waitBegan(waiter);
+            }
         }
     }
 
@@ -79,14 +89,18 @@ public final class LockStateMachine {
         clockMillis = Math.max(clockMillis, entry.stampMillis());
         notices = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
+        Applied effect = new Applied(outcomes, notices, new ArrayList<>());
         for (Command command : entry.commands()) {
+            lockCommands.begin(clockMillis, format, effect);
             outcomes.add(apply(LogPosition.of(index, outcomes.size()), command));
         }
-        return new Applied(outcomes, notices);
+        long firstSpare = epochBase + LogPosition.of(index, 0).value() + outcomes.size();
+        recalls.entryEnded(new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()));
+        return effect;
     }
 
     private Outcome apply(LogPosition at, Command command) {
-        lockCommands.begin(clockMillis, format, notices);
+
         return switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
                     openSession(at, (Command.OpenSession) command);
@@ -96,6 +110,8 @@ public final class LockStateMachine {
             case RESET_TTL -> resetTtl(at, (Command.ResetTtl) command);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
+                    ACQUIRE_WITH_CACHING,
+                    RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
                     EXTEND_HOLD,
@@ -105,6 +121,9 @@ public final class LockStateMachine {
                     COUNT_DOWN ->
                     applyOnce(at, (Command.Numbered) command);
             case EXPIRE_HOLD -> lockCommands.expireHold(at, (Command.ExpireHold) command);
+            case FORCE_RELEASE ->
+                    recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
+            case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
             case STAMP -> new Outcome.Done();
             case RAISE_FORMAT -> raiseFormat((Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
@@ -133,6 +152,7 @@ public final class LockStateMachine {
                 format,
                 membership,
                 access.snapshot(),
+                quotas.table().all(),
                 locks.limits().snapshot(),
                 locks.latches().snapshot(),
                 sessions.snapshot(),
@@ -159,6 +179,61 @@ public final class LockStateMachine {
         Session session = sessions.find(id);
         User user = session == null ? null : access.find(session.user());
         return user == null ? "" : user.name();
+    }
+
+    /** Returns the name by which quotas know the session's client; empty if it is not open. */
+    public Optional<String> clientName(SessionId id) {
+        return Optional.ofNullable(sessions.find(id)).map(session -> session.usage().name());
+    }
+
+    /** Returns the command that closes the session, or empty if it is not open. */
+    public Optional<Command> closing(SessionId id) {
+        return Optional.ofNullable(sessions.find(id))
+                .map(session -> new Command.CloseSession(id, session.secret()));
+    }
+
+    /** To be read like the rest of the state. */
+    public Quotas quotas() {
+        return quotas;
+    }
+
+    /** To be read like the rest of the state. */
+    public Inventory inventory() {
+        return new Inventory(sessions, locks, access);
+    }
+
+    /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */
+    public List<Recall> recalls(SessionId id, long turn) {
+        Session session = sessions.find(id);
+        return session == null ? List.of() : session.recalls().toTell(turn);
+    }
+
+    /** Returns the spare tokens of a hold that stands; none once it is recalled. */
+    public SpareTokens spareTokens(Grant hold) {
+        Claim claim = hold.claim();
+        return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null
+                ? hold.spare()
+                : SpareTokens.NONE;
+    }
+
+    /** Returns the cached holds that the acquire would meet if it were applied now. */
+    public List<Grant> cachedHolds(Command.Acquire acquire) {
+        Session session = sessions.find(acquire.session());
+        boolean isNew =
+                session != null
+                        && session.requests().answerTo(acquire.number()) == null
+                        && access.mayAcquire(session, acquire.used());
+        return isNew ? recalls.cachedHolds(acquire.lock()) : List.of();
+    }
+
+    /** Returns how many of the held locks are cached. */
+    public int cachedCount() {
+        return locks.cachedCount();
+    }
+
+    /** Returns how many wait for the lock that most wait for. */
+    public int longestQueue() {
+        return locks.queues().longest();
     }
 
     public int sessionCount() {
@@ -253,10 +328,13 @@ public final class LockStateMachine {
         return sessions.client(id);
     }
 
-    /** Whether the acquire would wait for its lock if it were applied now. */
+    /** Whether the acquire would do nothing but wait for its lock if it were applied now. */
     public boolean wouldQueue(Command.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
-        return acquire.queue() && locks.objectionTo(claim) == null && !locks.admits(claim);
+        return acquire.queue()
+                && locks.objectionTo(claim) == null
+                && !locks.admits(claim)
+                && recalls.cachedHolds(acquire.lock()).isEmpty();
     }
 
     // -- sessions
@@ -281,7 +359,13 @@ public final class LockStateMachine {
         if (sessions.isFull()) {
             return new Outcome.Refused(ErrorCode.TOO_MANY_SESSIONS);
         }
-        Session session = new Session(new SessionId(epochBase + at.value()), at, open);
+        String client = access.clientName(open.user(), open.metadata());
+        Outcome overQuota = quotas.objectionToSession(client);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        Session session =
+                new Session(new SessionId(epochBase + at.value()), at, open, sessions.join(client));
         sessions.add(session);
         notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(session.id(), session.ttlMillis());

@@ -24,7 +24,10 @@ final class Locks {
     private final BlockedOwners blockedOwners = new BlockedOwners();
     private final SemaphoreLimits limits = new SemaphoreLimits();
     private final Latches latches = new Latches();
+    private final PrefixUsage prefixes = new PrefixUsage();
+    private final QueueLengths queues = new QueueLengths();
     private int free;
+    private int cached;
     private int waiters;
 
     /** Rises with each snapshot; see {@link FairQueue}. */
@@ -36,6 +39,27 @@ final class Locks {
 
     int waiterCount() {
         return waiters;
+    }
+
+    int cachedCount() {
+        return cached;
+    }
+
+    QueueLengths queues() {
+        return queues;
+    }
+
+    PrefixUsage prefixes() {
+        return prefixes;
+    }
+
+    void countUnder(String prefix) {
+        prefixes.watch(prefix, byName.values());
+    }
+
+    /** Returns the next locks in sequence. */
+    List<Lock> after(long sequence, int most) {
+        return inOrder.after(sequence, most);
     }
 
     HoldDeadlines deadlines() {
@@ -68,7 +92,7 @@ final class Locks {
         return byName.get(name);
     }
 
-    private Lock get(LockName name) {
+    Lock get(LockName name) {
         Lock lock = byName.get(name);
         if (lock == null) {
             throw new IllegalStateException("invariant broken: a lock in use is kept");
@@ -143,6 +167,7 @@ final class Locks {
         inOrder.add(lock);
         byName.put(lock.name(), lock);
         free += lock.isFree() ? 1 : 0;
+        prefixes.of(lock.name()).forEach(usage -> usage.addLocks(1));
     }
 
     /** Returns a lock of the kind that the claim wants, without holds. */
@@ -163,6 +188,7 @@ final class Locks {
     void replace(Grant before, Grant after) {
         deadlines.remove(before);
         deadlines.add(after);
+        cached += (after.isCached() ? 1 : 0) - (before.isCached() ? 1 : 0);
         for (LockName name : before.claim().names()) {
             Lock lock = get(name);
             replace(lock, lock.hold(after, generation));
@@ -182,8 +208,7 @@ final class Locks {
             replace(lock, longer);
             position = Math.max(position, lock.isUpgrade(claim) ? 1 : longer.waiterCount());
         }
-        waiters++;
-        blockedOwners.add(claim);
+        waitBegan(claim);
         return position;
     }
 
@@ -193,8 +218,25 @@ final class Locks {
             Lock lock = get(name);
             replace(lock, lock.dequeue(claim, generation));
         }
+        waitEnded(claim);
+    }
+
+    private void waitBegan(Claim claim) {
+        waiters++;
+        blockedOwners.add(claim);
+        for (LockName name : claim.names()) {
+            queues.joined(name);
+            prefixes.of(name).forEach(usage -> usage.addWaiters(1));
+        }
+    }
+
+    private void waitEnded(Claim claim) {
         waiters--;
         blockedOwners.remove(claim);
+        for (LockName name : claim.names()) {
+            queues.left(name);
+            prefixes.of(name).forEach(usage -> usage.addWaiters(-1));
+        }
     }
 
     /**
@@ -207,6 +249,7 @@ final class Locks {
         if (ended == null) {
             throw new IllegalStateException("invariant broken: only a holder passes a lock on");
         }
+        cached -= ended.isCached() ? 1 : 0;
         deadlines.remove(ended);
         for (LockName name : claim.names()) {
             Lock lock = get(name);
@@ -236,8 +279,7 @@ final class Locks {
             if (next.lock().isSet() && !isNextElsewhere(next, now.name())) {
                 break;
             }
-            waiters--;
-            blockedOwners.remove(next);
+            waitEnded(next);
             Grant granted = grant.apply(next);
             deadlines.add(granted);
             now = now.dequeue(next, generation).hold(granted, generation);
@@ -247,6 +289,7 @@ final class Locks {
             inOrder.remove(before);
             byName.remove(now.name());
             free -= before.isFree() ? 1 : 0;
+            prefixes.of(now.name()).forEach(usage -> usage.addLocks(-1));
         } else if (now != before) {
             replace(before, now);
         }
@@ -285,13 +328,13 @@ final class Locks {
             lock = lock.hold(hold, generation);
             if (isCounted(hold.claim(), saved.name())) {
                 deadlines.add(hold);
+                cached += hold.isCached() ? 1 : 0;
             }
         }
         for (Claim waiter : saved.waiters()) {
             lock = lock.enqueue(waiter, generation);
             if (isCounted(waiter, saved.name())) {
-                waiters++;
-                blockedOwners.add(waiter);
+                waitBegan(waiter);
             }
         }
         add(lock);

@@ -40,6 +40,15 @@ public sealed interface Notice {
         }
     }
 
+    /** A hold is wanted back, for the reason that an operator gave, or an empty one. */
+    record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {
+
+        @Override
+        public Kind kind() {
+            return Kind.HOLD_RECALLED;
+        }
+    }
+
     SessionId session();
 
     Kind kind();
@@ -48,6 +57,7 @@ public sealed interface Notice {
         SESSION_STARTED,
         SESSION_ENDED,
         WAITER_GRANTED,
-        HOLD_ENDED
+        HOLD_ENDED,
+        HOLD_RECALLED
     }
 }

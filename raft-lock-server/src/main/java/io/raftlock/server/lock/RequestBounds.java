@@ -15,6 +15,9 @@ final class RequestBounds {
     /** Whether there are holds like the one that is asked for. */
     static boolean hold(LockRequest lock) {
         long maxHoldMillis = lock.maxHoldMillis();
+        if (lock.terms().isCached()) {
+            return maxHoldMillis == 0 && isUsual(lock) && lock.mode().equals(LockMode.MUTEX);
+        }
         return isDuration(maxHoldMillis) && (isUsual(lock) || hasValidTerms(lock));
     }
 

@@ -19,6 +19,12 @@ final class Session {
     private final ClientMetadata metadata;
     private final long user;
     private final AnsweredRequests requests;
+    private final SessionRecalls recalls = new SessionRecalls();
+
+    /** Shared by all sessions of its client. */
+    private final Usage usage;
+
+    private int waits;
     private long lastCommand;
 
     /** When the TTL ends on the cluster clock, by its checkpoint; 0 without one. */
@@ -27,7 +33,8 @@ final class Session {
     /** What the session holds and waits for, by the number of the acquire. */
     private final TreeMap<Long, Claim> claims = new TreeMap<>();
 
-    Session(SessionId id, LogPosition at, Command.OpenSession open) {
+    Session(SessionId id, LogPosition at, Command.OpenSession open, Usage usage) {
+        this.usage = usage;
         this.id = id;
         secret = open.secret();
         ttlMillis = open.ttlMillis();
@@ -37,7 +44,9 @@ final class Session {
         lastCommand = at.value();
     }
 
-    Session(SessionRecord saved) {
+    Session(SessionRecord saved, Usage usage) {
+        this.usage = usage;
+        saved.recalls().forEach(recalls::put);
         id = saved.id();
         secret = saved.secret();
         ttlMillis = saved.ttlMillis();
@@ -73,6 +82,14 @@ final class Session {
         return requests;
     }
 
+    SessionRecalls recalls() {
+        return recalls;
+    }
+
+    Usage usage() {
+        return usage;
+    }
+
     long lastCommand() {
         return lastCommand;
     }
@@ -97,10 +114,31 @@ final class Session {
 
     void add(Claim claim) {
         Invariant.check(claims.put(claim.number(), claim) == null, "a request claims once");
+        usage.addLocks(claim.lockCount());
     }
 
     void remove(Claim claim) {
         Invariant.check(claims.remove(claim.number()) != null, "a claim is known to its session");
+        usage.addLocks(-claim.lockCount());
+        recalls.holdEnded(claim.number());
+    }
+
+    void waitBegan(Claim claim) {
+        waits++;
+        usage.addWaiters(claim.lockCount());
+    }
+
+    void waitEnded(Claim claim) {
+        waits--;
+        usage.addWaiters(-claim.lockCount());
+    }
+
+    int waitCount() {
+        return waits;
+    }
+
+    int holdCount() {
+        return claims.size() - waits;
     }
 
     /**
@@ -131,6 +169,7 @@ final class Session {
                 lastCommand,
                 deadlineMillis,
                 requests.answeredUpTo(),
-                requests.copy());
+                requests.copy(),
+                recalls.copy());
     }
 }

@@ -24,7 +24,8 @@ public record SessionRecord(
         long lastCommand,
         long deadlineMillis,
         long answeredUpTo,
-        List<Answer> answers) {
+        List<Answer> answers,
+        List<Recall> recalls) {
 
     /** Makes the record of a session whose client has shown no credentials. */
     public SessionRecord(
@@ -45,7 +46,8 @@ public record SessionRecord(
                 lastCommand,
                 deadlineMillis,
                 answeredUpTo,
-                answers);
+                answers,
+                List.of());
     }
 
     /** The outcome of the request with that number. */

@@ -83,8 +83,10 @@ final class SharedHolds {
         return grants.size();
     }
 
-    List<Grant> copy() {
-        return List.copyOf(grants.values());
+    List<Grant> first(int most) {
+        return most >= size()
+                ? List.copyOf(grants.values())
+                : grants.values().stream().limit(most).toList();
     }
 
     /** Returns the hold that began first, or null if there is none. */

@@ -1,5 +1,7 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.Quota;
+
 import java.util.List;
 
 /**
@@ -22,6 +24,7 @@ public record Snapshot(
         int format,
         Membership membership,
         List<User> users,
+        List<Quota> quotas,
         List<SemaphoreLimit> limits,
         List<LatchRecord> latches,
         List<SessionRecord> sessions,
@@ -37,6 +40,9 @@ public record Snapshot(
      * The format that added users, kinds of locks beside the mutex, and holds that are extended.
      */
     public static final int KINDS_FORMAT = 4;
+
+    /** The format that added cached locks, forced release and quotas. */
+    public static final int RECALLS_FORMAT = 5;
 
     /** The state before the first entry. */
     public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
@@ -72,6 +78,7 @@ public record Snapshot(
                 graceEndMillis,
                 format,
                 membership,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(),

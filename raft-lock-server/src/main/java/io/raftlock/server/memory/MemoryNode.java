@@ -215,6 +215,7 @@ public final class MemoryNode implements AutoCloseable {
             }
             case WAITER_GRANTED -> frontEnd.waiterGranted((Notice.WaiterGranted) notice);
             case HOLD_ENDED -> frontEnd.holdEnded((Notice.HoldEnded) notice);
+            case HOLD_RECALLED -> frontEnd.holdRecalled((Notice.HoldRecalled) notice);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
@@ -14,8 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
-/** Serves administrators, and nobody else. For use by any thread. */
+/** Serves administrators and those who may free a lock, and nobody else. For use by any thread. */
 final class AdministrativeRequests {
     /** Users in one answer: they have to fit into a frame. */
     private static final int MAX_USERS = 500;
@@ -23,10 +26,14 @@ final class AdministrativeRequests {
     private static final int MAX_USERS_BYTES = 60_000;
     private static final int FIXED_BYTES = 5;
 
+    /** Quotas in one answer: with the longest names they fit into a frame. */
+    private static final int MAX_QUOTAS = 50;
+
     private final Administration administration;
     private final Permissions permissions;
     private final ReplicatedLog log;
     private final CommonFormat format;
+    private final ClientQuotas quotas;
     private final Answers answers;
 
     AdministrativeRequests(
@@ -34,7 +41,9 @@ final class AdministrativeRequests {
             Permissions permissions,
             ReplicatedLog log,
             CommonFormat format,
+            ClientQuotas quotas,
             Answers answers) {
+        this.quotas = quotas;
         this.administration = administration;
         this.permissions = permissions;
         this.log = log;
@@ -43,65 +52,171 @@ final class AdministrativeRequests {
     }
 
     void handle(ClientConnection from, long callId, Request.Administrative request) {
-        if (permissions.isAdministrator(from.caller())) {
+        if (isAllowed(from.caller(), request)) {
             serve(from, callId, request, from.caller().name());
             return;
         }
         Response.Refused objection = administration.objectionTo(request.secret());
         boolean isUser = request.secret().isEmpty() && from.caller().hasCredentials();
         if (objection == null) {
-            serve(from, callId, request, "admin-secret");
-        } else if (isUser && !log.isLeading()) {
+            serve(from, callId, request, Permissions.BY_SECRET.name());
+        } else if ((isUser || request instanceof Request.ForceRelease) && !log.isLeading()) {
             // Only the leader knows for sure what users may do.
             from.send(callId, answers.notLeader());
         } else {
-            String why =
-                    isUser
-                            ? "\"%s\" may not administer the cluster"
-                                    .formatted(from.caller().name())
-                            : objection.message();
+            String why = isUser ? whyNot(from.caller(), request) : objection.message();
             from.send(callId, permissions.denied(from.caller(), why));
+        }
+    }
+
+    private boolean isAllowed(Caller caller, Request request) {
+        return request instanceof Request.ForceRelease force
+                ? permissions.allows(caller, Right.Action.FREE, force.name().value())
+                : permissions.allows(caller, Right.Action.ADMINISTER, "");
+    }
+
+    private static String whyNot(Caller caller, Request request) {
+        return request instanceof Request.ForceRelease force
+                ? RefusalText.mayNot(caller.name(), "free", List.of(force.name()))
+                : "\"%s\" may not administer the cluster".formatted(caller.name());
+    }
+
+    /** A request that is allowed, and the name of who asks. */
+    private record Call(ClientConnection from, long id, String by) {
+        void answer(Response response) {
+            from.send(id, response);
         }
     }
 
     private void serve(
             ClientConnection from, long callId, Request.Administrative request, String by) {
+        Call call = new Call(from, callId, by);
         if (request instanceof Request.ChangeUser change) {
-            changeUser(from, callId, change.change(), by);
+            propose(call, new Command.ChangeUser(change.change()), text(change.change()));
+        } else if (request instanceof Request.SetQuota set) {
+            propose(call, new Command.SetQuota(set.quota()), text(set.quota()));
+        } else if (request instanceof Request.ForceRelease force) {
+            propose(
+                    call,
+                    new Command.ForceRelease(
+                            force.name(), force.token(), force.graceMillis(), force.reason()),
+                    text(force));
+        } else if (request instanceof Request.EndSession end) {
+            endSession(call, end);
         } else if (request instanceof Request.ListUsers list) {
-            from.send(callId, log.isLeading() ? users(list.after()) : answers.notLeader());
+            call.answer(log.isLeading() ? users(list.after()) : answers.notLeader());
+        } else if (request instanceof Request.ListQuotas list) {
+            call.answer(log.isLeading() ? quotas(list.skip()) : answers.notLeader());
         } else {
-            administration.handle(
-                    request,
-                    response -> {
-                        if (response instanceof Response.ChangeAccepted) {
-                            Request.ChangeMembership change = (Request.ChangeMembership) request;
-                            permissions.audit().done(by, from.caller(), change.change().toString());
-                        } else if (response instanceof Response.BackupPart
-                                && ((Request.ReadBackup) request).backup() == 0) {
-                            permissions.audit().done(by, from.caller(), "read a backup");
-                        }
-                        from.send(callId, response);
-                    });
+            administration.handle(request, response -> answered(call, request, response));
         }
     }
 
-    private void changeUser(ClientConnection from, long callId, UserChange change, String by) {
-        Command command = new Command.ChangeUser(change);
+    private void answered(Call call, Request request, Response response) {
+        if (response instanceof Response.ChangeAccepted) {
+            audit(call, ((Request.ChangeMembership) request).change().toString());
+        } else if (response instanceof Response.BackupPart
+                && ((Request.ReadBackup) request).backup() == 0) {
+            audit(call, "read a backup");
+        } else if (response instanceof Response.Done
+                && request instanceof Request.TransferLeadership transfer) {
+            audit(
+                    call,
+                    "transferred leadership to "
+                            + (transfer.memberId().isEmpty()
+                                    ? "another member"
+                                    : transfer.memberId()));
+        }
+        call.answer(response);
+    }
+
+    private void endSession(Call call, Request.EndSession end) {
+        Optional<Command> closing = log.read(state -> state.closing(end.session()));
+        if (closing.isPresent()) {
+            propose(
+                    call,
+                    closing.get(),
+                    "ended the session " + end.session() + because(end.reason()));
+        } else {
+            // Another node may lead and have the session.
+            log.confirmLeadership(
+                    confirmed ->
+                            call.answer(
+                                    confirmed
+                                            ? answers.sessionExpired(end.session())
+                                            : answers.notLeader()));
+        }
+    }
+
+    private void propose(Call call, Command command, String act) {
         Response objection = log.isLeading() ? format.objectionTo(command) : answers.notLeader();
         if (objection != null) {
-            from.send(callId, objection);
+            call.answer(objection);
             return;
         }
         log.propose(
                 command,
                 verdict -> {
-                    if (verdict instanceof Verdict.Done done
-                            && done.outcome() instanceof Outcome.Done) {
-                        permissions.audit().done(by, from.caller(), text(change));
+                    if (verdict instanceof Verdict.Unknown) {
+                        audit(call, "may have " + act);
+                    } else if (verdict instanceof Verdict.Done done
+                            && !(done.outcome() instanceof Outcome.Refused)) {
+                        audit(call, act);
                     }
-                    answers.answer(from, callId, 0, verdict);
+                    answers.answer(call.from(), call.id(), 0, verdict);
                 });
+    }
+
+    private void audit(Call call, String act) {
+        permissions.audit().done(call.by(), call.from().caller(), act);
+    }
+
+    private Response quotas(int skip) {
+        List<QuotaUsage> counted =
+                log.read(
+                        state ->
+                                state.quotas().table().all().stream()
+                                        .skip(Math.max(0, skip))
+                                        .limit(MAX_QUOTAS)
+                                        .map(
+                                                quota ->
+                                                        new QuotaUsage(
+                                                                quota, state.quotas().used(quota)))
+                                        .toList());
+        return new Response.Quotas(
+                counted.stream()
+                        .map(
+                                each ->
+                                        new QuotaUsage(
+                                                each.quota(),
+                                                each.used() + quotas.used(each.quota())))
+                        .toList());
+    }
+
+    private static String text(Request.ForceRelease force) {
+        return "freed \"%s\" by force (%s, grace %d ms)%s"
+                .formatted(
+                        force.name(),
+                        force.token() == 0 ? "all holds" : "token " + force.token(),
+                        force.graceMillis(),
+                        because(force.reason()));
+    }
+
+    private static String because(String reason) {
+        return reason.isEmpty() ? "" : ": " + reason;
+    }
+
+    private static String text(Quota quota) {
+        String which =
+                "the quota of %s of the %s"
+                                .formatted(quota.resource(), quota.scope())
+                                .toLowerCase(Locale.ROOT)
+                        + " \""
+                        + quota.name()
+                        + "\"";
+        return quota.most() == Quota.UNLIMITED
+                ? "removed " + which
+                : "set " + which + " to " + quota.most();
     }
 
     private static String text(UserChange change) {
@@ -132,7 +247,7 @@ final class AdministrativeRequests {
             if (bytes > MAX_USERS_BYTES) {
                 break;
             }
-            users.add(new Response.User(user.name(), !user.secretHash().isEmpty(), user.rights()));
+            users.add(Answers.user(user));
         }
         return new Response.Users(users);
     }

@@ -1,13 +1,25 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.ClaimState;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.SpareTokens;
+import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.ClusterClock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /** The one place that turns outcomes into responses. For use by any thread. */
 final class Answers {
@@ -27,14 +39,76 @@ final class Answers {
         switch (verdict.kind()) {
             case DONE -> {
                 Outcome outcome = ((Verdict.Done) verdict).outcome();
-                to.add(new ResponseFrame(callId, response(number, outcome)));
-                flushes.add(to);
+                add(to, callId, response(number, outcome));
             }
             case NOT_LEADER -> to.send(callId, notLeader());
             case BUSY -> to.send(callId, refused(ErrorCode.BUSY));
             case UNKNOWN ->
                     to.send(callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
         }
+    }
+
+    /** Adds an answer for the next flush. For the apply thread. */
+    void add(ClientConnection to, long callId, Response response) {
+        to.add(new ResponseFrame(callId, FirstVersion.adapt(to, response)));
+        flushes.add(to);
+    }
+
+    /** Answers from the state, and adds the members if the client asks for them. */
+    ResponseFrame fromState(RequestFrame to, Function<LockStateMachine, Response> response) {
+        return log.read(
+                state ->
+                        new ResponseFrame(
+                                to.callId(),
+                                response.apply(state),
+                                NewMembers.of(state.membership(), to.knownMembers())));
+    }
+
+    /** Answers a keep-alive that is confirmed, with all that its client may have missed. */
+    void keptAlive(ClientConnection to, RequestFrame frame, Request.KeepAlive request) {
+        to.send(fromState(frame, state -> keptAlive(to, state, request)));
+    }
+
+    private Response keptAlive(
+            ClientConnection to, LockStateMachine state, Request.KeepAlive request) {
+        List<Response.Grant> grants = new ArrayList<>();
+        List<Long> gone = new ArrayList<>();
+        for (long number : request.pending()) {
+            ClaimState claim = state.claimState(request.session(), number);
+            if (claim instanceof ClaimState.Holding holding) {
+                grants.add(
+                        new Response.Grant(
+                                number, holding.hold().token(), holding.hold().deadlineMillis()));
+            } else if (claim instanceof ClaimState.Gone) {
+                gone.add(number);
+            }
+        }
+        long clockMillis = clock.millis(System.nanoTime());
+        List<Response.Recall> recalled = new ArrayList<>();
+        boolean isOld = FirstVersion.isSpokenBy(to);
+        for (Recall recall : state.recalls(request.session(), clockMillis)) {
+            if (recall.isEnforced() && isOld) {
+                // Such a client looks for its waits alone among those that are gone.
+                Response ended =
+                        new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
+                to.add(new ResponseFrame(ResponseFrame.PUSH, FirstVersion.adapt(to, ended)));
+            } else if (recall.isEnforced()) {
+                gone.add(recall.number());
+            } else if (!isOld) {
+                recalled.add(recall(recall, ""));
+            }
+        }
+        return new Response.KeptAlive(clockMillis, grants, gone, recalled);
+    }
+
+    Response.Recall recall(Recall recall, String reason) {
+        long leftMillis = Math.max(1, recall.graceEndMillis() - clock.millis(System.nanoTime()));
+        return new Response.Recall(
+                recall.number(), recall.token(), recall.isForced() ? leftMillis : 0, reason);
+    }
+
+    static Response.User user(User user) {
+        return new Response.User(user.name(), !user.secretHash().isEmpty(), user.rights());
     }
 
     private Response response(long number, Outcome outcome) {
@@ -46,7 +120,7 @@ final class Answers {
             case SESSION_CLOSED -> new Response.SessionClosed();
             case GRANTED -> {
                 Outcome.Granted granted = (Outcome.Granted) outcome;
-                yield granted(number, granted.token(), granted.deadlineMillis());
+                yield granted(number, granted.token(), granted.deadlineMillis(), SpareTokens.NONE);
             }
             case QUEUED -> new Response.Queued(((Outcome.Queued) outcome).position());
             case CANCELLED -> new Response.Cancelled();
@@ -65,9 +139,10 @@ final class Answers {
         };
     }
 
-    Response granted(long number, long token, long deadlineMillis) {
+    Response granted(long number, long token, long deadlineMillis, SpareTokens spare) {
         return new Response.Granted(
-                new Response.Grant(number, token, deadlineMillis), clock.millis(System.nanoTime()));
+                new Response.Grant(number, token, deadlineMillis, spare.first(), spare.count()),
+                clock.millis(System.nanoTime()));
     }
 
     Response notLeader() {

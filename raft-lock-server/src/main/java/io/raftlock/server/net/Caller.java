@@ -1,10 +1,7 @@
 package io.raftlock.server.net;
 
-import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
-import io.raftlock.protocol.Right;
 import io.raftlock.server.lock.Access;
-import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.User;
 
 import org.jspecify.annotations.Nullable;
@@ -43,17 +40,6 @@ record Caller(String address, String certificateName, String loginName, String s
 
     boolean hasSecret() {
         return !secretHash.isEmpty();
-    }
-
-    /** Returns why it may not see who holds the lock, or null if it may. */
-    @Nullable String objectionToInspect(LockStateMachine state, LockName lock) {
-        User user = in(state.access());
-        if (user == null) {
-            return objection();
-        }
-        return user.may(Right.Action.INSPECT, lock.value())
-                ? null
-                : "\"%s\" may not inspect \"%s\"".formatted(user.name(), lock);
     }
 
     boolean hasCredentials() {

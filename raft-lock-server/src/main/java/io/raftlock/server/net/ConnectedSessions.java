@@ -4,12 +4,16 @@ import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSummary;
 import io.raftlock.server.session.LastHeard;
 import io.raftlock.server.session.LeaderTime;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** The sessions that are connected to this node, while it leads. For use by any thread. */
 public final class ConnectedSessions implements LastHeard {
@@ -58,13 +62,40 @@ public final class ConnectedSessions implements LastHeard {
         lines.clear();
     }
 
+    /** Returns for how long the session has not been heard, or {@link SessionSummary#NOT_HEARD}. */
+    long silentMillis(SessionId session) {
+        SessionLine line = lines.get(session);
+        return line == null
+                ? SessionSummary.NOT_HEARD
+                : Math.max(
+                        0,
+                        TimeUnit.NANOSECONDS.toMillis(
+                                time.at(System.nanoTime()) - line.heardNanos()));
+    }
+
+    /** Returns the connection that gets the session's pushes, or null. */
+    @Nullable ClientConnection connectionOf(SessionId session) {
+        SessionLine line = lines.get(session);
+        return line == null ? null : line.connection();
+    }
+
     /** Adds a push for the next flush of the session's connection, if it has one. */
     void push(SessionId session, Response response, PendingFlushes flushes) {
-        SessionLine line = lines.get(session);
-        ClientConnection connection = line == null ? null : line.connection();
+        ClientConnection connection = connectionOf(session);
         if (connection != null) {
-            connection.add(new ResponseFrame(ResponseFrame.PUSH, response));
+            connection.add(
+                    new ResponseFrame(
+                            ResponseFrame.PUSH, FirstVersion.adapt(connection, response)));
             flushes.add(connection);
+        }
+    }
+
+    /** Sends a recall at once, if the session has a connection that understands it. */
+    void recall(SessionId session, Response.Recall recall) {
+        ClientConnection connection = connectionOf(session);
+        if (connection != null && !FirstVersion.isSpokenBy(connection)) {
+            connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
+            connection.flushNow();
         }
     }
 }

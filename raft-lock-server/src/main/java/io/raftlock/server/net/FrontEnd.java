@@ -6,6 +6,8 @@ import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.LeaderTime;
 
+import java.util.function.LongConsumer;
+
 /** What clients see of the node. The apply thread tells it of events of the log. */
 public final class FrontEnd {
     private final ConnectedSessions sessions;
@@ -40,14 +42,12 @@ public final class FrontEnd {
                 new Response.SessionEnded(ended.session(), ended.reason()),
                 flushes);
         sessions.ended(ended.session(), ended.reason());
+        router.locks().times().sessionEnded(ended.session());
     }
 
     /** Tells the client that an acquire of its session no longer waits. */
     public void waiterGranted(Notice.WaiterGranted granted) {
-        sessions.push(
-                granted.session(),
-                answers.granted(granted.number(), granted.token(), granted.deadlineMillis()),
-                flushes);
+        sessions.push(granted.session(), router.locks().granted(granted), flushes);
     }
 
     /** Tells the client that a hold of its session has ended. */
@@ -58,8 +58,22 @@ public final class FrontEnd {
                 flushes);
     }
 
+    /** Tells the client that a hold of its session is wanted back. */
+    public void holdRecalled(Notice.HoldRecalled recalled) {
+        sessions.recall(recalled.session(), answers.recall(recalled.recall(), recalled.reason()));
+    }
+
+    /**
+     * Has the time from the arrival of each acquire to its grant reported. To be called before the
+     * log starts.
+     */
+    public void measureAcquires(LongConsumer nanos) {
+        router.locks().times().reportTo(nanos);
+    }
+
     /** Writes what was added since the last call. */
     public void flush() {
+        router.locks().stateChanged();
         flushes.flushAll();
     }
 
@@ -74,5 +88,6 @@ public final class FrontEnd {
         // detached.
         sessions.clear();
         router.leaderLost();
+        router.locks().times().clear();
     }
 }

@@ -25,4 +25,9 @@ public interface NodeFacts {
 
     /** Lists the members in the log. Answers later, on another thread. */
     void members(Consumer<Response> answer);
+
+    /** Returns how the node is open to strangers, or an empty text. */
+    default String exposure() {
+        return "";
+    }
 }

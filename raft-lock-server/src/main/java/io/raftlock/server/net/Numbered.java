@@ -63,6 +63,15 @@ final class Numbered {
                     down.count(),
                     down.by());
         }
+        if (request instanceof Request.RenewTokens renew) {
+            return new Command.RenewTokens(
+                    renew.session(),
+                    renew.number(),
+                    renew.answeredUpTo(),
+                    renew.name(),
+                    renew.owner(),
+                    renew.token());
+        }
         Request.ResizeSemaphore resize = (Request.ResizeSemaphore) request;
         return new Command.ResizeSemaphore(
                 resize.session(),

@@ -9,13 +9,16 @@ import io.raftlock.server.log.ReplicatedLog;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.stream.Collectors;
+import java.util.List;
 
 /**
  * Says what callers may not do, and why. What goes through the log is checked there; this explains
  * it, and checks the rest. For use by any thread.
  */
 final class Permissions {
+    /** Whoever has shown the {@code admin-secret}. */
+    static final User BY_SECRET = new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
+
     private final ReplicatedLog log;
     private final AuditLog audit = new AuditLog();
 
@@ -42,27 +45,23 @@ final class Permissions {
                 : null;
     }
 
-    /** Whether the caller is a user who may administer the cluster. */
-    boolean isAdministrator(Caller caller) {
+    /**
+     * Whether the caller is a user who may do that with a lock, or with the cluster if its name is
+     * empty.
+     */
+    boolean allows(Caller caller, Right.Action action, String lock) {
         return log.isLeading()
                 && log.read(
                         state -> {
                             User user = caller.in(state.access());
-                            return user != null && user.may(Right.Action.ADMINISTER, "");
+                            return user != null && user.may(action, lock);
                         });
     }
 
     /** Explains why a command was denied. */
     Response denied(Caller caller, Command.Numbered command) {
         String user = log.read(state -> state.userOf(command.session()));
-        return denied(
-                caller,
-                "\"%s\" may not acquire %s"
-                        .formatted(
-                                user,
-                                command.used().stream()
-                                        .map(lock -> "\"" + lock + "\"")
-                                        .collect(Collectors.joining(", "))));
+        return denied(caller, RefusalText.mayNot(user, "acquire", command.used()));
     }
 
     Response.Refused denied(Caller caller, String why) {

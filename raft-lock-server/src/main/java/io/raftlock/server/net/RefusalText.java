@@ -1,6 +1,11 @@
 package io.raftlock.server.net;
 
+import io.netty.buffer.ByteBufUtil;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
+
+import java.util.List;
 
 /** The text of refusals, for people: what was wrong, and what to do. */
 final class RefusalText {
@@ -19,6 +24,25 @@ final class RefusalText {
     static String inGracePeriod(long leftMillis) {
         return "the cluster was restored and grants no locks for another %d s, as clients may still rely on those from before"
                 .formatted((leftMillis + 999) / 1000);
+    }
+
+    /** Says what a user may not do, short enough for an answer. */
+    static String mayNot(String user, String action, List<LockName> locks) {
+        String text =
+                "\"%s\" may not %s %s"
+                        .formatted(
+                                user,
+                                action,
+                                String.join(
+                                        ", ",
+                                        locks.stream().map(lock -> "\"" + lock + "\"").toList()));
+        return ByteBufUtil.utf8Bytes(text) <= ProtocolLimits.MAX_METADATA_BYTES
+                ? text
+                : text.substring(
+                                0,
+                                text.offsetByCodePoints(
+                                        0, ProtocolLimits.MAX_METADATA_BYTES / 4 - 1))
+                        + "…";
     }
 
     static String of(ErrorCode code) {

@@ -1,19 +1,15 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
@@ -22,12 +18,9 @@ import io.raftlock.server.session.KeepAliveReply;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /**
  * Handles each request. Requests come on the event loops, verdicts on the apply thread, answers to
@@ -44,6 +37,9 @@ public final class RequestRouter {
     private final CommonFormat format;
     private final Permissions permissions;
     private final AdministrativeRequests administrative;
+    private final ClientQuotas quotas = new ClientQuotas();
+    private final LockRequests locks;
+    private final Inspections inspections;
 
     private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
 
@@ -65,20 +61,34 @@ public final class RequestRouter {
         format = new CommonFormat(log);
         permissions = new Permissions(log);
         administrative =
-                new AdministrativeRequests(administration, permissions, log, format, answers);
+                new AdministrativeRequests(
+                        administration, permissions, log, format, quotas, answers);
+        locks = new LockRequests(log, format, permissions, quotas, sessions, answers);
+        inspections = new Inspections(log, clock, sessions, permissions, administration, answers);
+    }
+
+    LockRequests locks() {
+        return locks;
     }
 
     void opened(ClientConnection connection) {
         connections.add(connection);
+        quotas.opened(connection);
     }
 
     void closed(ClientConnection connection) {
         connections.remove(connection);
+        quotas.closed(connection);
     }
 
     /** All requests that a connection has received have been routed. */
     void allRead() {
         log.appendOffered();
+    }
+
+    /** Whether the session still lives on this node. */
+    boolean isOpen(SessionId session, SessionLine line) {
+        return sessions.isOpen(session, line);
     }
 
     Response welcome(int version) {
@@ -95,6 +105,7 @@ public final class RequestRouter {
         boolean isLeading = log.isLeading();
         if (isLeading) {
             format.leaderStarted();
+            locks.stateChanged();
         }
         String leader = isLeading ? facts.ownAddress() : answers.leaderAddress();
         if (!leader.isEmpty()) {
@@ -125,13 +136,23 @@ public final class RequestRouter {
             case MEMBERS -> facts.members(members -> from.send(callId, members));
             case DESCRIBE_MEMBERSHIP ->
                     administration.handle(request, response -> from.send(callId, response));
-            case CHANGE_MEMBERSHIP, READ_BACKUP, CHANGE_USER, LIST_USERS ->
+            case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
+            case CHANGE_MEMBERSHIP,
+                    READ_BACKUP,
+                    CHANGE_USER,
+                    LIST_USERS,
+                    FORCE_RELEASE,
+                    END_SESSION,
+                    TRANSFER_LEADERSHIP,
+                    SET_QUOTA,
+                    LIST_QUOTAS ->
                     administrative.handle(from, callId, (Request.Administrative) request);
-            case OPEN_SESSION,
-                    ATTACH,
-                    CLOSE_SESSION,
-                    KEEP_ALIVE,
-                    ACQUIRE,
+            case OPEN_SESSION, ATTACH, CLOSE_SESSION, KEEP_ALIVE, IN_USE -> {
+                if (leads(from, callId)) {
+                    routeToSession(from, frame);
+                }
+            }
+            case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     CANCEL_ACQUIRE,
                     RELEASE,
@@ -140,48 +161,59 @@ public final class RequestRouter {
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN,
-                    DESCRIBE,
-                    DESCRIBE_LOCK ->
-                    routeToLeader(from, frame);
+                    RENEW_TOKENS -> {
+                Request.Numbered numbered = (Request.Numbered) request;
+                if (leads(from, callId) && isAllowed(from, callId, numbered.session())) {
+                    locks.handle(from, callId, numbered);
+                }
+            }
+            case DESCRIBE,
+                    DESCRIBE_LOCK,
+                    INSPECT_LOCK,
+                    LIST_LOCKS,
+                    LIST_SESSIONS,
+                    DESCRIBE_WAITS,
+                    DESCRIBE_CALLER -> {
+                if (leads(from, callId)) {
+                    inspections.handle(from, frame);
+                }
+            }
         }
     }
 
-    private void routeToLeader(ClientConnection from, RequestFrame frame) {
-        long callId = frame.callId();
-        Request request = frame.request();
-        if (!log.isLeading()) {
+    /** Whether this node leads; if not, it says so. */
+    private boolean leads(ClientConnection from, long callId) {
+        boolean isLeading = log.isLeading();
+        if (!isLeading) {
             from.send(callId, answers.notLeader());
-            return;
         }
-        switch (request.kind()) {
-            case OPEN_SESSION -> openSession(from, callId, (Request.OpenSession) request);
-            case ATTACH -> attach(from, callId, (Request.Attach) request);
-            case CLOSE_SESSION -> closeSession(from, callId, (Request.CloseSession) request);
-            case KEEP_ALIVE -> keepAlive(from, frame, (Request.KeepAlive) request);
-            case ACQUIRE, ACQUIRE_WITH_OPTIONS -> acquire(from, callId, (Request.Acquire) request);
-            case CANCEL_ACQUIRE,
-                    RELEASE,
-                    EXTEND_HOLD,
-                    DETACH_HOLD,
-                    TAKE_UP,
-                    RESIZE_SEMAPHORE,
-                    COUNT_DOWN ->
-                    offer(from, callId, Numbered.command(request));
-            case DESCRIBE -> describe(from, frame, (Request.Describe) request);
-            case DESCRIBE_LOCK -> describe(from, frame, (Request.DescribeLock) request);
-            case HELLO,
-                    STATUS,
-                    MEMBERS,
-                    CHANGE_MEMBERSHIP,
-                    DESCRIBE_MEMBERSHIP,
-                    READ_BACKUP,
-                    CHANGE_USER,
-                    LIST_USERS ->
-                    throw new IllegalArgumentException("not a request for the leader");
-        }
+        return isLeading;
     }
 
     // -- sessions
+
+    private void routeToSession(ClientConnection from, RequestFrame frame) {
+        long callId = frame.callId();
+        Request request = frame.request();
+        if (request instanceof Request.KeepAlive keepAlive) {
+            keepAlive(from, frame, keepAlive);
+        } else if (request instanceof Request.OpenSession open) {
+            openSession(from, callId, open);
+        } else if (request instanceof Request.Attach attach) {
+            attach(from, callId, attach);
+        } else if (request instanceof Request.CloseSession close) {
+            closeSession(from, callId, close);
+        } else {
+            inUse(from, callId, (Request.InUse) request);
+        }
+    }
+
+    private void inUse(ClientConnection from, long callId, Request.InUse request) {
+        if (isAllowed(from, callId, request.session())) {
+            locks.inUse(request);
+            from.send(callId, new Response.Done());
+        }
+    }
 
     private void openSession(ClientConnection from, long callId, Request.OpenSession request) {
         Optional<String> objection = facts.objectionToTtl(request.ttlMillis());
@@ -203,6 +235,12 @@ public final class RequestRouter {
             deny(from, callId);
             return;
         }
+        String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
+        String overQuota = quotas.admit(from, client);
+        if (overQuota != null) {
+            from.send(callId, FirstVersion.overQuota(from, overQuota));
+            return;
+        }
         Command open =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
@@ -210,12 +248,15 @@ public final class RequestRouter {
     }
 
     private void answerOpened(ClientConnection from, long callId, Verdict verdict) {
-        if (verdict instanceof Verdict.Done done
-                && done.outcome() instanceof Outcome.SessionOpened opened) {
+        Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
+        if (outcome instanceof Outcome.SessionOpened opened) {
             attach(from, opened.session());
         }
-        if (isDenied(verdict)) {
+        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
             deny(from, callId);
+        } else if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.LIMIT_REACHED) {
+            from.send(callId, FirstVersion.overQuota(from, refused.detail()));
         } else {
             answers.answer(from, callId, 0, verdict);
         }
@@ -225,15 +266,9 @@ public final class RequestRouter {
         from.send(callId, permissions.denied(from.caller(), from.caller().objection()));
     }
 
-    private static boolean isDenied(Verdict verdict) {
-        return verdict instanceof Verdict.Done done
-                && done.outcome() instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.DENIED;
-    }
-
     private void attach(ClientConnection from, long callId, Request.Attach request) {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
-            from.send(callId, Answers.refused(ErrorCode.DENIED));
+            from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
             confirmAttach(from, callId, request.session());
         } else {
@@ -245,6 +280,8 @@ public final class RequestRouter {
     }
 
     private void confirmAttach(ClientConnection from, long callId, SessionId session) {
+        log.read(state -> state.clientName(session))
+                .ifPresent(client -> quotas.readmit(from, client, sessions.connectionOf(session)));
         from.send(
                 callId,
                 attach(from, session) ? new Response.Attached(session) : answers.notLeader());
@@ -287,34 +324,8 @@ public final class RequestRouter {
                             from,
                             callId,
                             request.session(),
-                            () -> from.send(answer(frame, state -> keptAlive(state, request)))));
+                            () -> answers.keptAlive(from, frame, request)));
         }
-    }
-
-    /** Answers from the state, and adds the members if the client asks for them. */
-    private ResponseFrame answer(RequestFrame to, Function<LockStateMachine, Response> response) {
-        return log.read(
-                state ->
-                        new ResponseFrame(
-                                to.callId(),
-                                response.apply(state),
-                                NewMembers.of(state.membership(), to.knownMembers())));
-    }
-
-    private Response keptAlive(LockStateMachine state, Request.KeepAlive request) {
-        List<Response.Grant> grants = new ArrayList<>();
-        List<Long> gone = new ArrayList<>();
-        for (long number : request.pending()) {
-            ClaimState claim = state.claimState(request.session(), number);
-            if (claim instanceof ClaimState.Holding holding) {
-                grants.add(
-                        new Response.Grant(
-                                number, holding.hold().token(), holding.hold().deadlineMillis()));
-            } else if (claim instanceof ClaimState.Gone) {
-                gone.add(number);
-            }
-        }
-        return new Response.KeptAlive(clock.millis(System.nanoTime()), grants, gone);
     }
 
     private KeepAliveReply reply(
@@ -335,81 +346,6 @@ public final class RequestRouter {
                 from.send(callId, answers.notLeader());
             }
         };
-    }
-
-    // -- locks
-
-    private void acquire(ClientConnection from, long callId, Request.Acquire request) {
-        LockRequest lock = request.lock();
-        offer(
-                from,
-                callId,
-                new Command.Acquire(
-                        request.session(),
-                        request.number(),
-                        request.answeredUpTo(),
-                        request.queue(),
-                        lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)
-                                ? lock.timed()
-                                : lock));
-    }
-
-    private void offer(ClientConnection from, long callId, Command.Numbered command) {
-        if (!isAllowed(from, callId, command.session())) {
-            return;
-        }
-        Response objection = format.objectionTo(command);
-        if (objection != null) {
-            from.send(callId, objection);
-            return;
-        }
-        log.offer(
-                command,
-                verdict -> {
-                    if (isDenied(verdict)) {
-                        from.send(callId, permissions.denied(from.caller(), command));
-                    } else {
-                        answers.answer(from, callId, command.number(), verdict);
-                    }
-                });
-    }
-
-    private void describe(ClientConnection from, RequestFrame frame, Request.Describe request) {
-        describe(from, frame, request.name(), lock -> lock.holder(request.name()));
-    }
-
-    private void describe(ClientConnection from, RequestFrame frame, Request.DescribeLock request) {
-        long clockMillis = clock.millis(System.nanoTime());
-        describe(from, frame, request.name(), lock -> lock.details(request.name(), clockMillis));
-    }
-
-    /** Asks a majority first: a deposed leader that does not know it would name a past holder. */
-    private void describe(
-            ClientConnection from,
-            RequestFrame frame,
-            LockName name,
-            Function<LockDescription, Response> description) {
-        log.confirmLeadership(
-                confirmed -> {
-                    if (!confirmed) {
-                        from.send(frame.callId(), answers.notLeader());
-                        return;
-                    }
-                    Caller caller = from.caller();
-                    ResponseFrame answer =
-                            answer(
-                                    frame,
-                                    state -> {
-                                        String objection = caller.objectionToInspect(state, name);
-                                        return objection == null
-                                                ? description.apply(new LockDescription(state))
-                                                : new Response.Refused(ErrorCode.DENIED, objection);
-                                    });
-                    if (answer.response() instanceof Response.Refused refused) {
-                        permissions.audit().denied(caller, refused.message());
-                    }
-                    from.send(answer);
-                });
     }
 
     private boolean isAllowed(ClientConnection from, long callId, SessionId session) {

@@ -6,6 +6,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -19,9 +20,11 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
 import java.util.List;
@@ -57,6 +60,11 @@ final class Samples {
                             new MembershipStep.Add(
                                     new MemberRecord("n2", "", 4, "n2:7102", "n2:7402"))));
 
+    private static final Quota QUOTA =
+            new Quota(Quota.Scope.PREFIX, "orders/", Quota.Resource.WAITERS, 77);
+    private static final LockRequest CACHED =
+            new LockRequest(new LockName("c"), 3, 0, "why").withCaching(true, List.of(2L, 4L));
+
     private Samples() {}
 
     static Command command(Command.Kind kind) {
@@ -87,6 +95,10 @@ final class Samples {
             case RESET_TTL -> new Command.ResetTtl(SESSION);
             case RAISE_FORMAT -> new Command.RaiseFormat(2);
             case SET_MEMBERSHIP -> new Command.SetMembership(MEMBERSHIP);
+            case ACQUIRE_WITH_CACHING -> new Command.Acquire(SESSION, 7, 5, true, CACHED);
+            case RENEW_TOKENS -> new Command.RenewTokens(SESSION, 9, 8, NAME, 3, 0x3003);
+            case FORCE_RELEASE -> new Command.ForceRelease(NAME, 0x3003, 5_000, "hung");
+            case SET_QUOTA -> new Command.SetQuota(QUOTA);
             case MALFORMED -> new Command.Malformed();
         };
     }
@@ -121,6 +133,10 @@ final class Samples {
         SessionId other = new SessionId(0x1002);
         boolean hasMembership = format >= Snapshot.MEMBERSHIP_FORMAT;
         boolean hasKinds = format >= Snapshot.KINDS_FORMAT;
+        boolean hasRecalls = format >= Snapshot.RECALLS_FORMAT;
+        SessionRecord.Answer overQuota =
+                new SessionRecord.Answer(
+                        5, new Outcome.Refused(ErrorCode.LIMIT_REACHED, "too many"));
         List<SessionRecord.Answer> answers =
                 Stream.of(Outcome.Kind.values())
                         .filter(kind -> hasKinds || kind != Outcome.Kind.COUNTED)
@@ -134,6 +150,7 @@ final class Samples {
                 format,
                 hasMembership ? MEMBERSHIP : Membership.UNKNOWN,
                 hasKinds ? List.of(USER) : List.of(),
+                hasRecalls ? List.of(QUOTA) : List.of(),
                 hasKinds ? List.of(new SemaphoreLimit(new LockName("s"), 6)) : List.of(),
                 hasKinds ? List.of(new LatchRecord(new LockName("l"), 4, 3)) : List.of(),
                 List.of(
@@ -146,7 +163,12 @@ final class Samples {
                                 0x4004,
                                 0,
                                 9,
-                                answers),
+                                answers,
+                                hasRecalls
+                                        ? List.of(
+                                                new Recall(8, 0x6006, 0, false),
+                                                new Recall(2, 0x2002, 88, true))
+                                        : List.of()),
                         new SessionRecord(
                                 other,
                                 new SessionSecret(1, 2),
@@ -155,7 +177,7 @@ final class Samples {
                                 0x1002,
                                 format == 1 ? 0 : 130_000,
                                 0,
-                                List.of())),
+                                hasRecalls ? List.of(overQuota) : List.of())),
                 List.of(
                         new LockRecord(
                                 NAME,
@@ -169,7 +191,21 @@ final class Samples {
                                 List.of(
                                         new Claim(other, 1, new LockRequest(NAME, 1, 0, "")),
                                         new Claim(SESSION, 12, new LockRequest(NAME, 4, 1, "x")))),
-                        hasKinds ? readers(other) : lock(new LockName("b"), other)));
+                        secondLock(format, other)));
+    }
+
+    private static LockRecord secondLock(int format, SessionId other) {
+        if (format >= Snapshot.RECALLS_FORMAT) {
+            Grant hold =
+                    new Grant(
+                            new Claim(SESSION, 8, CACHED),
+                            0x6006,
+                            120_000,
+                            0,
+                            new SpareTokens(0x7002, 4_094));
+            return new LockRecord(CACHED.name(), hold, List.of());
+        }
+        return format == Snapshot.KINDS_FORMAT ? readers(other) : lock(new LockName("b"), other);
     }
 
     /** A read-write lock with two readers. */

@@ -163,6 +163,8 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, (Command.Numbered) command);
+            case ACQUIRE_WITH_CACHING, RENEW_TOKENS, FORCE_RELEASE, SET_QUOTA ->
+                    throw new IllegalArgumentException("no simulated client sends " + command);
         };
     }
 

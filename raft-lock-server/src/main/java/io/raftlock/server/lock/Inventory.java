@@ -1,0 +1,142 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.LockSummary;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSummary;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Locks and sessions as people are shown them. Each call looks at a bounded number, since no entry
+ * is applied meanwhile.
+ */
+public final class Inventory {
+    /** How many locks or sessions one call looks at. */
+    static final int MAX_VISITED = 1_024;
+
+    private final Sessions sessions;
+    private final Locks locks;
+    private final Access access;
+
+    Inventory(Sessions sessions, Locks locks, Access access) {
+        this.sessions = sessions;
+        this.locks = locks;
+        this.access = access;
+    }
+
+    /**
+     * Offers the next locks, the oldest first, with their oldest holder, until the page takes no
+     * more.
+     *
+     * @param after what the call before has returned on this state machine, or 0
+     * @return where to go on, or empty at the end
+     */
+    public OptionalLong locks(
+            long after, Predicate<LockName> isWanted, Predicate<LockSummary> page) {
+        List<Lock> next = locks.after(after, MAX_VISITED);
+        long last = after;
+        for (Lock lock : next) {
+            if (isWanted.test(lock.name()) && !page.test(summary(lock, 1, 0))) {
+                return OptionalLong.of(last);
+            }
+            last = lock.sequence();
+        }
+        return next.size() < MAX_VISITED ? OptionalLong.empty() : OptionalLong.of(last);
+    }
+
+    /**
+     * Offers locks that have waiters, the longest queue first, until the page takes no more.
+     *
+     * @param parties how many holders of each, and how many waiters
+     * @return whether these were all
+     */
+    public boolean awaited(Predicate<LockName> isWanted, int parties, Predicate<LockSummary> page) {
+        Collection<LockName> awaited = locks.queues().awaited();
+        return awaited.stream()
+                        .limit(MAX_VISITED)
+                        .filter(isWanted)
+                        .map(locks::get)
+                        .sorted(
+                                Comparator.comparingInt(Lock::waiterCount)
+                                        .reversed()
+                                        .thenComparing(Lock::name))
+                        .allMatch(lock -> page.test(summary(lock, parties, parties)))
+                && awaited.size() <= MAX_VISITED;
+    }
+
+    /** Returns a lock with its first holders and waiters, or empty if it is not in use. */
+    public Optional<LockSummary> lock(LockName name, int parties) {
+        return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties, parties));
+    }
+
+    /** Returns how many permits a lock has that is in use. */
+    public int permits(LockName name) {
+        return locks.get(name).limit();
+    }
+
+    private LockSummary summary(Lock lock, int holders, int waiters) {
+        List<LockParty> holding = new ArrayList<>();
+        for (Grant hold : lock.grants(holders)) {
+            holding.add(party(hold));
+        }
+        List<LockParty> waiting = new ArrayList<>();
+        for (Claim waiter : lock.waiting(waiters)) {
+            waiting.add(party(new Grant(waiter, 0, 0)));
+        }
+        return new LockSummary(
+                lock.name(), lock.kind(), holding, lock.holdCount(), waiting, lock.waiterCount());
+    }
+
+    private LockParty party(Grant hold) {
+        Claim claim = hold.claim();
+        return new LockParty(
+                hold.token(),
+                claim.session(),
+                sessions.client(claim.session()),
+                claim.lock().metadata(),
+                claim.lock().mode().permits(),
+                hold.sinceMillis(),
+                hold.deadlineMillis(),
+                hold.lastToken());
+    }
+
+    /**
+     * Offers the next sessions, the oldest first, until the page takes no more.
+     *
+     * @param after what the call before has returned, or 0
+     * @param silentMillis which the state does not know
+     * @return where to go on, or empty at the end
+     */
+    public OptionalLong sessions(
+            long after, Function<SessionId, Long> silentMillis, Predicate<SessionSummary> page) {
+        long last = after;
+        int visited = 0;
+        for (Session session : sessions.after(new SessionId(after))) {
+            User user = access.find(session.user());
+            SessionSummary summary =
+                    new SessionSummary(
+                            session.id(),
+                            session.metadata(),
+                            user == null ? "" : user.name(),
+                            session.ttlMillis(),
+                            silentMillis.apply(session.id()),
+                            session.holdCount(),
+                            session.waitCount());
+            visited++;
+            if (visited > MAX_VISITED || !page.test(summary)) {
+                return OptionalLong.of(last);
+            }
+            last = session.id().value();
+        }
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Counts locks and waiters under the prefixes that have quotas. */
+final class PrefixUsage {
+    private final LinkedHashMap<String, Usage> byPrefix = new LinkedHashMap<>();
+
+    /** A name is looked up once for each of these, however many prefixes there are. */
+    private int[] lengths = {};
+
+    /** Begins to count under a prefix. Looks at all locks once. */
+    void watch(String prefix, Collection<Lock> all) {
+        if (byPrefix.containsKey(prefix)) {
+            return;
+        }
+        Usage usage = new Usage(prefix);
+        for (Lock lock : all) {
+            if (lock.name().value().startsWith(prefix)) {
+                usage.addLocks(1);
+                usage.addWaiters(lock.waiterCount());
+            }
+        }
+        byPrefix.put(prefix, usage);
+        findLengths();
+    }
+
+    void forget(String prefix) {
+        byPrefix.remove(prefix);
+        findLengths();
+    }
+
+    private void findLengths() {
+        lengths = byPrefix.keySet().stream().mapToInt(String::length).distinct().sorted().toArray();
+    }
+
+    @Nullable Usage find(String prefix) {
+        return byPrefix.get(prefix);
+    }
+
+    /** Returns the counts that include this lock, the shortest prefix first. */
+    List<Usage> of(LockName name) {
+        if (lengths.length == 0) {
+            return List.of();
+        }
+        List<Usage> found = new ArrayList<>();
+        String text = name.value();
+        for (int length : lengths) {
+            Usage usage = length > text.length() ? null : byPrefix.get(text.substring(0, length));
+            if (usage != null) {
+                found.add(usage);
+            }
+        }
+        return found;
+    }
+}

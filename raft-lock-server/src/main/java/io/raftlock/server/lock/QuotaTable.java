@@ -1,0 +1,68 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.Quota;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The quotas. Immutable, so that any thread may keep it. */
+public final class QuotaTable {
+    public static final QuotaTable EMPTY = new QuotaTable(List.of());
+
+    private record Key(Quota.Scope scope, String name, Quota.Resource resource) {
+        static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::scope)
+                        .thenComparing(Key::name)
+                        .thenComparing(Key::resource);
+    }
+
+    private final TreeMap<Key, Quota> quotas = new TreeMap<>(Key.ORDER);
+
+    /**
+     * @param changes of which a later one replaces an earlier one for the same thing
+     */
+    QuotaTable(List<Quota> changes) {
+        changes.forEach(
+                quota -> quotas.put(new Key(quota.scope(), quota.name(), quota.resource()), quota));
+        quotas.values().removeIf(quota -> quota.most() == Quota.UNLIMITED);
+    }
+
+    QuotaTable with(Quota changed) {
+        return new QuotaTable(Stream.concat(quotas.values().stream(), Stream.of(changed)).toList());
+    }
+
+    public boolean isEmpty() {
+        return quotas.isEmpty();
+    }
+
+    /** Returns all quotas in order. */
+    public List<Quota> all() {
+        return List.copyOf(quotas.values());
+    }
+
+    /** Returns why a client or a prefix may not have so many, or null if it may. */
+    public @Nullable String objectionTo(
+            Quota.Scope scope, String name, Quota.Resource resource, int wanted) {
+        boolean isClient = scope == Quota.Scope.CLIENT;
+        Quota quota = quotas.get(new Key(scope, name, resource));
+        if (quota == null && isClient) {
+            quota = quotas.get(new Key(scope, "", resource));
+        }
+        if (quota == null || wanted <= quota.most()) {
+            return null;
+        }
+        // No formatter: the text is state, and must not depend on the node's locale.
+        return (isClient ? "the client \"" : "the prefix \"")
+                + DeadlockText.shortened(name)
+                + "\" has reached its quota of "
+                + resource.name().toLowerCase(Locale.ROOT)
+                + ", which is "
+                + quota.most()
+                + ": use fewer, or raise it with \"raft-lock quotas set\"";
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Quota;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Holds sessions, locks and waiters against their quotas. Owned by the state machine. */
+public final class Quotas {
+    static final int MAX_QUOTAS = 1_000;
+
+    private final Sessions sessions;
+    private final Locks locks;
+    private QuotaTable table;
+
+    Quotas(List<Quota> saved, Sessions sessions, Locks locks) {
+        this.sessions = sessions;
+        this.locks = locks;
+        table = new QuotaTable(saved);
+        saved.stream().filter(Quotas::isForPrefix).forEach(quota -> locks.countUnder(quota.name()));
+    }
+
+    private static boolean isForPrefix(Quota quota) {
+        return quota.scope() == Quota.Scope.PREFIX;
+    }
+
+    public QuotaTable table() {
+        return table;
+    }
+
+    /** Returns how much of the quota is in use; 0 of what only the leader counts. */
+    public int used(Quota quota) {
+        Usage usage =
+                isForPrefix(quota)
+                        ? locks.prefixes().find(quota.name())
+                        : sessions.usageOf(quota.name());
+        return usage == null ? 0 : usage.of(quota.resource());
+    }
+
+    /** Sets or removes a quota. What is in use beyond it stays. */
+    Outcome set(Quota quota) {
+        if (quota.most() < 0) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        if (isForPrefix(quota)
+                && quota.resource() != Quota.Resource.LOCKS
+                && quota.resource() != Quota.Resource.WAITERS) {
+            return new Outcome.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "a prefix has quotas of locks and waiters only: set this one for a client");
+        }
+        QuotaTable changed = table.with(quota);
+        List<Quota> all = changed.all();
+        if (all.size() > MAX_QUOTAS) {
+            return new Outcome.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "the cluster has "
+                            + MAX_QUOTAS
+                            + " quotas, which is the limit: remove one first");
+        }
+        table = changed;
+        if (all.stream().anyMatch(each -> isForPrefix(each) && each.name().equals(quota.name()))) {
+            locks.countUnder(quota.name());
+        } else {
+            locks.prefixes().forget(quota.name());
+        }
+        return new Outcome.Done();
+    }
+
+    /** Returns why the client may not open another session, or null. */
+    @Nullable Outcome objectionToSession(String client) {
+        Usage usage = sessions.usageOf(client);
+        return objection(
+                Quota.Scope.CLIENT,
+                usage == null ? new Usage(client) : usage,
+                Quota.Resource.SESSIONS,
+                1);
+    }
+
+    /** Returns why the session may not hold or await these locks too, or null. */
+    @Nullable Outcome objectionToLocks(Session session, Claim claim) {
+        return table.isEmpty()
+                ? null
+                : objection(session, claim, Quota.Resource.LOCKS, name -> locks.find(name) == null);
+    }
+
+    /** Returns why the claim may not wait, or null. */
+    @Nullable Outcome objectionToWait(Session session, Claim claim) {
+        return table.isEmpty()
+                ? null
+                : objection(session, claim, Quota.Resource.WAITERS, name -> true);
+    }
+
+    /**
+     * @param addsToPrefix whether one of the claim's locks counts for its prefixes
+     */
+    private @Nullable Outcome objection(
+            Session session,
+            Claim claim,
+            Quota.Resource resource,
+            Predicate<LockName> addsToPrefix) {
+        List<LockName> names = claim.names();
+        LinkedHashMap<String, Integer> more = new LinkedHashMap<>();
+        for (LockName name : names) {
+            if (addsToPrefix.test(name)) {
+                for (Usage usage : locks.prefixes().of(name)) {
+                    Outcome objection =
+                            objection(
+                                    Quota.Scope.PREFIX,
+                                    usage,
+                                    resource,
+                                    more.merge(usage.name(), 1, Integer::sum));
+                    if (objection != null) {
+                        return objection;
+                    }
+                }
+            }
+        }
+        return objection(Quota.Scope.CLIENT, session.usage(), resource, names.size());
+    }
+
+    private @Nullable Outcome objection(
+            Quota.Scope scope, Usage usage, Quota.Resource resource, int more) {
+        String why = table.objectionTo(scope, usage.name(), resource, usage.of(resource) + more);
+        return why == null ? null : new Outcome.Refused(ErrorCode.LIMIT_REACHED, why);
+    }
+}

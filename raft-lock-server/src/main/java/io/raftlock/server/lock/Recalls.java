@@ -1,0 +1,127 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.ProtocolLimits;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Leaves locks with their clients, and asks holders to give locks back. Owned by the state machine.
+ */
+final class Recalls {
+    private final Sessions sessions;
+    private final Locks locks;
+
+    /** Holds that have asked for spare tokens in the entry that is being applied. */
+    private final List<Claim> wantTokens = new ArrayList<>();
+
+    Recalls(Sessions sessions, Locks locks) {
+        this.sessions = sessions;
+        this.locks = locks;
+    }
+
+    /** The hold gets spare tokens when the entry ends, if its client caches the lock. */
+    void offerTokens(Claim claim) {
+        if (claim.lock().terms().isCached()) {
+            wantTokens.add(claim);
+        }
+    }
+
+    /**
+     * Hands out the rest of the entry's positions. Only holds that still stand get them: they are
+     * above every token of this entry.
+     */
+    void entryEnded(SpareTokens spare) {
+        for (Claim claim : wantTokens) {
+            Lock lock = locks.find(claim.name());
+            Grant hold = lock == null || lock.waiterCount() > 0 ? null : lock.grantOf(claim);
+            if (hold != null
+                    && !spare.isEmpty()
+                    && !hold.hasDeadline()
+                    && recallOf(claim) == null) {
+                locks.replace(hold, hold.with(spare));
+            }
+        }
+        wantTokens.clear();
+    }
+
+    /** Returns the cached holds that are in the way of a request. */
+    List<Grant> cachedHolds(LockRequest wanted) {
+        if (locks.cachedCount() == 0) {
+            return List.of();
+        }
+        List<Grant> cached = new ArrayList<>();
+        for (LockName name : wanted.names()) {
+            Lock lock = locks.find(name);
+            Grant hold = lock == null ? null : lock.oldestGrant();
+            if (hold != null && hold.isCached()) {
+                cached.add(hold);
+            }
+        }
+        return cached;
+    }
+
+    /** Asks for the cached locks that somebody wants. */
+    void recall(LockRequest wanted, List<Notice> notices) {
+        for (Grant hold : cachedHolds(wanted)) {
+            if (recallOf(hold.claim()) == null) {
+                notices.add(recall(hold, 0, ""));
+            }
+        }
+    }
+
+    /** Sets an end for holds and tells their holders. Repeated, it never puts the end off. */
+    Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
+        if (force.graceMillis() < 0 || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        Lock lock = locks.find(force.name());
+        List<Grant> holds =
+                lock == null ? List.of() : lock.grants().stream().filter(force::isFor).toList();
+        long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
+        for (Grant hold : holds) {
+            if (hold.isReservation()) {
+                endBy(hold, graceEndMillis);
+                continue;
+            }
+            Recall before = recallOf(hold.claim());
+            if (before == null || !before.isForced() || graceEndMillis < before.graceEndMillis()) {
+                Notice.HoldRecalled recalled = recall(hold, graceEndMillis, force.reason());
+                notices.add(recalled);
+                // A client that has not heard would go on taking its cached lock.
+                if (!hold.isCached()) {
+                    endBy(hold, recalled.recall().deadlineMillis());
+                }
+            }
+        }
+        return holds.isEmpty()
+                ? new Outcome.Refused(
+                        ErrorCode.NOT_HOLDER,
+                        force.token() == 0
+                                ? "nobody holds the lock"
+                                : "nobody holds the lock with this token: look at it again")
+                : new Outcome.Done();
+    }
+
+    private void endBy(Grant hold, long endMillis) {
+        if (!hold.isExpired(endMillis)) {
+            locks.replace(hold, hold.until(endMillis));
+        }
+    }
+
+    private Notice.HoldRecalled recall(Grant hold, long graceEndMillis, String reason) {
+        Claim claim = hold.claim();
+        Recall recall = new Recall(claim.number(), hold.token(), graceEndMillis, false);
+        sessions.get(claim.session()).recalls().put(recall);
+        return new Notice.HoldRecalled(claim.session(), recall, reason);
+    }
+
+    private @Nullable Recall recallOf(Claim claim) {
+        return sessions.get(claim.session()).recalls().of(claim.number());
+    }
+}

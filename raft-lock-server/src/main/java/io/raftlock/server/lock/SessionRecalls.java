@@ -1,0 +1,70 @@
+package io.raftlock.server.lock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The recalls of one session's holds. They are state, so that each leader can repeat them. */
+final class SessionRecalls {
+    /** As many fit into the answer to a keep-alive, of those that are open and of the enforced. */
+    static final int MAX_TOLD = 128;
+
+    private final TreeMap<Long, Recall> open = new TreeMap<>();
+
+    /** The last ones, the oldest first. */
+    private final List<Recall> enforced = new ArrayList<>();
+
+    /** Returns the recall of a hold that stands, or null. */
+    @Nullable Recall of(long number) {
+        return open.isEmpty() ? null : open.get(number);
+    }
+
+    /** Returns the recall of a hold that an operator frees, or null. */
+    @Nullable Recall forced(long number) {
+        Recall recall = of(number);
+        return recall != null && recall.isForced() ? recall : null;
+    }
+
+    void put(Recall recall) {
+        if (!recall.isEnforced()) {
+            open.put(recall.number(), recall);
+            return;
+        }
+        enforced.add(recall);
+        if (enforced.size() > MAX_TOLD) {
+            enforced.remove(0);
+        }
+    }
+
+    void holdEnded(long number) {
+        if (!open.isEmpty()) {
+            open.remove(number);
+        }
+    }
+
+    /**
+     * Returns what a keep-alive repeats.
+     *
+     * @param turn any number; it chooses among the open ones if they are too many
+     */
+    List<Recall> toTell(long turn) {
+        if (open.isEmpty() && enforced.isEmpty()) {
+            return List.of();
+        }
+        long page = Math.floorMod(turn, Math.max(1, (open.size() + MAX_TOLD - 1) / MAX_TOLD));
+        return Stream.concat(
+                        open.values().stream().skip(page * MAX_TOLD).limit(MAX_TOLD),
+                        enforced.stream())
+                .toList();
+    }
+
+    List<Recall> copy() {
+        if (open.isEmpty()) {
+            return List.copyOf(enforced);
+        }
+        return Stream.concat(open.values().stream(), enforced.stream()).toList();
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Outcome;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** Measures the time from the arrival of an acquire to its grant. Owned by the apply thread. */
+final class AcquireTimes {
+    /** When the acquires arrived that wait, by their numbers. */
+    private final Map<SessionId, Map<Long, Long>> arrivals = new HashMap<>();
+
+    private LongConsumer grantedAfterNanos = nanos -> {};
+
+    void reportTo(LongConsumer observer) {
+        grantedAfterNanos = observer;
+    }
+
+    void answered(Command.Acquire acquire, Outcome outcome, long arrivalNanos) {
+        if (outcome instanceof Outcome.Granted) {
+            grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
+        } else if (outcome instanceof Outcome.Queued) {
+            arrivals.computeIfAbsent(acquire.session(), session -> new HashMap<>())
+                    .putIfAbsent(acquire.number(), arrivalNanos);
+        }
+    }
+
+    void waitEnded(SessionId session, long number, boolean isGranted) {
+        Map<Long, Long> waiting = arrivals.get(session);
+        Long arrivalNanos = waiting == null ? null : waiting.remove(number);
+        if (arrivalNanos != null && isGranted) {
+            grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
+        }
+    }
+
+    void sessionEnded(SessionId session) {
+        arrivals.remove(session);
+    }
+
+    void clear() {
+        arrivals.clear();
+    }
+}

@@ -1,0 +1,183 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.ClaimState;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Notice;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.log.Verdict;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Takes the requests that change locks through the log. They come on the event loops, their
+ * verdicts on the apply thread.
+ */
+final class LockRequests {
+    private final ReplicatedLog log;
+    private final CommonFormat format;
+    private final Permissions permissions;
+    private final ClientQuotas quotas;
+    private final DeferredTries tries;
+    private final Answers answers;
+    private final AcquireTimes times = new AcquireTimes();
+
+    /** While no lock is cached, tries need not look at the state. */
+    private volatile boolean isAnyCached = true;
+
+    LockRequests(
+            ReplicatedLog log,
+            CommonFormat format,
+            Permissions permissions,
+            ClientQuotas quotas,
+            ConnectedSessions sessions,
+            Answers answers) {
+        this.log = log;
+        this.format = format;
+        this.permissions = permissions;
+        this.quotas = quotas;
+        this.answers = answers;
+        tries = new DeferredTries(log, sessions);
+    }
+
+    AcquireTimes times() {
+        return times;
+    }
+
+    /** Entries have been applied, or this node has begun to lead. */
+    void stateChanged() {
+        isAnyCached =
+                log.read(
+                        state -> {
+                            quotas.use(state.quotas().table());
+                            tries.check(state);
+                            return state.cachedCount() > 0;
+                        });
+    }
+
+    void inUse(Request.InUse request) {
+        tries.inUse(request.session(), request.name());
+    }
+
+    /** Handles a request on a connection that speaks for its session. */
+    void handle(ClientConnection from, long callId, Request.Numbered request) {
+        Command.Numbered command =
+                request instanceof Request.Acquire acquire
+                        ? command(from, acquire)
+                        : Numbered.command(request);
+        Response objection = format.objectionTo(command);
+        if (objection != null) {
+            from.send(callId, objection);
+        } else if (command instanceof Command.Acquire acquire) {
+            acquire(from, callId, acquire);
+        } else {
+            log.offer(command, verdict -> answer(from, callId, command, verdict));
+        }
+    }
+
+    /** Leaves out what an acquire can do without, if a member or the client is too old for it. */
+    private Command.Acquire command(ClientConnection from, Request.Acquire request) {
+        LockRequest lock = request.lock();
+        if (lock.terms().hasCaching()
+                && (FirstVersion.isSpokenBy(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
+            lock = lock.withCaching(false, List.of());
+        }
+        if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {
+            lock = lock.timed();
+        }
+        return new Command.Acquire(
+                request.session(), request.number(), request.answeredUpTo(), request.queue(), lock);
+    }
+
+    private void acquire(ClientConnection from, long callId, Command.Acquire acquire) {
+        ClientQuotas.Client client = quotas.of(from);
+        String overQuota = quotas.beginRequest(client);
+        if (overQuota != null) {
+            from.send(callId, new Response.Refused(ErrorCode.BUSY, overQuota));
+            return;
+        }
+        long arrivalNanos = System.nanoTime();
+        Consumer<Verdict> answer =
+                verdict -> {
+                    client.requestEnded();
+                    if (verdict instanceof Verdict.Done done) {
+                        times.answered(acquire, done.outcome(), arrivalNanos);
+                    }
+                    answer(from, callId, acquire, verdict);
+                };
+        if (isAnyCached && !acquire.queue()) {
+            tries.submit(from, acquire, () -> log.offer(acquire, answer));
+        } else {
+            log.offer(acquire, answer);
+        }
+    }
+
+    private void answer(
+            ClientConnection to, long callId, Command.Numbered command, Verdict verdict) {
+        Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
+        if (outcome instanceof Outcome.Cancelled
+                && command instanceof Command.CancelAcquire cancel) {
+            times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
+        }
+        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
+            to.send(callId, permissions.denied(to.caller(), command));
+        } else if (outcome instanceof Outcome.Granted granted && wantsTokens(command)) {
+            SpareTokens spare =
+                    spareTokens(
+                            state ->
+                                    state.oldestHold(command.used().get(0))
+                                            .filter(hold -> hold.token() == granted.token()));
+            answers.add(
+                    to,
+                    callId,
+                    answers.granted(
+                            command.number(), granted.token(), granted.deadlineMillis(), spare));
+        } else {
+            answers.answer(to, callId, command.number(), verdict);
+        }
+    }
+
+    private static boolean wantsTokens(Command command) {
+        return command instanceof Command.RenewTokens
+                || (command instanceof Command.Acquire acquire
+                        && acquire.lock().terms().isCached());
+    }
+
+    /** Returns the push for a waiter that has its lock now. */
+    Response granted(Notice.WaiterGranted granted) {
+        times.waitEnded(granted.session(), granted.number(), true);
+        SpareTokens spare =
+                spareTokens(
+                        state ->
+                                state.cachedCount() > 0
+                                                && state.claimState(
+                                                                granted.session(), granted.number())
+                                                        instanceof ClaimState.Holding holding
+                                        ? Optional.of(holding.hold())
+                                        : Optional.empty());
+        return answers.granted(granted.number(), granted.token(), granted.deadlineMillis(), spare);
+    }
+
+    /** Outcomes do not have them, as they are handed out when the entry ends. */
+    private SpareTokens spareTokens(Function<LockStateMachine, Optional<Grant>> hold) {
+        SpareTokens spare =
+                log.read(
+                        state ->
+                                hold.apply(state).map(state::spareTokens).orElse(SpareTokens.NONE));
+        if (!spare.isEmpty()) {
+            isAnyCached = true;
+        }
+        return spare;
+    }
+}
