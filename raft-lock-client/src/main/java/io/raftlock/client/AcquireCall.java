@@ -8,6 +8,8 @@ import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -21,6 +23,7 @@ final class AcquireCall extends NumberedRequest {
     private final CallPromise<Optional<Hold>> promise;
     private final RoundTrip roundTrip;
     private final OpenCalls openCalls;
+    private final Duration clientCacheTime;
     private final @Nullable Timeout timeout;
     private Loop.Timer timer = Loop.Timer.NONE;
     private Runnable onTimeout = () -> {};
@@ -29,6 +32,7 @@ final class AcquireCall extends NumberedRequest {
     private @Nullable CancelCall cancel;
     private int resubmissions;
     private boolean hasWarned;
+    private Runnable whenHeld = () -> {};
 
     /** Set before any other thread has the call. */
     private long begunNanos;
@@ -58,6 +62,7 @@ final class AcquireCall extends NumberedRequest {
     /**
      * @param timeout if the loop watches it, or null if the caller does
      * @param openCalls of the client
+     * @param clientCacheTime for options without a time of their own
      */
     AcquireCall(
             Calls.AcquireSpec spec,
@@ -65,13 +70,15 @@ final class AcquireCall extends NumberedRequest {
             CallPromise<Optional<Hold>> promise,
             @Nullable Timeout timeout,
             RoundTrip roundTrip,
-            OpenCalls openCalls) {
+            OpenCalls openCalls,
+            Duration clientCacheTime) {
         this.spec = spec;
         this.waitMode = waitMode;
         this.promise = promise;
         this.timeout = timeout;
         this.roundTrip = roundTrip;
         this.openCalls = openCalls;
+        this.clientCacheTime = clientCacheTime;
     }
 
     LockName name() {
@@ -90,6 +97,37 @@ final class AcquireCall extends NumberedRequest {
     /** Whether the call may return without the lock. */
     boolean isTry() {
         return waitMode != WaitMode.UNLIMITED;
+    }
+
+    boolean mayQueue() {
+        return waitMode != WaitMode.NONE;
+    }
+
+    /** Whether a lock that has stayed with this client is as good as a grant of the cluster. */
+    boolean isCacheable() {
+        return options().isCacheable()
+                && spec.detached() == null
+                && lock().mode().equals(LockMode.MUTEX)
+                && !lock().isSet();
+    }
+
+    /** Returns how long the lock stays with this client after its release, or 0. */
+    long cacheNanos() {
+        return isCacheable() ? options().cacheNanos(clientCacheTime) : 0;
+    }
+
+    ClientMetrics metrics() {
+        return openCalls.metrics();
+    }
+
+    /** Puts off news of the hold that has overtaken its grant. The latest counts. */
+    void whenHeld(Runnable step) {
+        whenHeld = step;
+    }
+
+    /** The session has the hold, and the caller is about to get it. */
+    void held() {
+        whenHeld.run();
     }
 
     AcquireOptions options() {
@@ -276,11 +314,11 @@ final class AcquireCall extends NumberedRequest {
                     detached.token().value(),
                     detached.secret());
         }
-        return new Request.Acquire(
-                in,
-                number(),
-                answeredUpTo,
-                waitMode != WaitMode.NONE,
-                waitMode == WaitMode.UNLIMITED ? spec.lock().untimed() : spec.lock());
+        boolean isCached = cacheNanos() > 0;
+        LockRequest lock =
+                isTry()
+                        ? lock().withCaching(isCached, List.of())
+                        : lock().untimed().withCaching(isCached, spec.inUse());
+        return new Request.Acquire(in, number(), answeredUpTo, mayQueue(), lock);
     }
 }

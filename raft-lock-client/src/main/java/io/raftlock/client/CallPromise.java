@@ -30,7 +30,12 @@ final class CallPromise<T> {
     /** For a caller that blocks in {@link #await}. */
     static <T> CallPromise<T> forThisThread() {
         Thread waiter = Thread.currentThread();
-        return new CallPromise<>(() -> LockSupport.unpark(waiter));
+        return new CallPromise<>(
+                () -> {
+                    if (Thread.currentThread() != waiter) {
+                        LockSupport.unpark(waiter);
+                    }
+                });
     }
 
     /**

@@ -7,6 +7,7 @@ import io.raftlock.protocol.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * <p>Callers leave the client's work to the loop, though doing it themselves would save a wake-up:
  * one whose stack overflows halfway would leave the client half changed. And the loop wakes each
  * blocked caller itself: if callers woke each other, one that gets no processor would keep the
- * others waiting.
+ * others waiting. Only a {@link CachedLock} is taken and returned by the callers themselves.
  */
 final class Calls {
     private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
@@ -34,6 +35,7 @@ final class Calls {
     private final Callbacks callbacks;
     private final Endpoints endpoints;
     private final Duration requestTimeout;
+    private final Duration cacheFor;
     private final RoundTrip roundTrip;
     private final HoldCalls holds;
     private final OpenCalls openCalls;
@@ -43,20 +45,29 @@ final class Calls {
             SessionKeeper keeper,
             Callbacks callbacks,
             Endpoints endpoints,
-            Duration requestTimeout,
+            RaftLockClient.Builder settings,
             OpenCalls openCalls) {
         this.loop = loop;
         this.keeper = keeper;
         this.callbacks = callbacks;
         this.endpoints = endpoints;
-        this.requestTimeout = requestTimeout;
+        this.requestTimeout = settings.requestTimeout;
+        this.cacheFor = settings.cacheFor;
         this.openCalls = openCalls;
         roundTrip = new RoundTrip(loop);
         holds = new HoldCalls(loop, keeper, callbacks);
     }
 
-    /** What to acquire, for which owner, and how. */
-    record AcquireSpec(LockRequest lock, AcquireOptions options, @Nullable DetachedHold detached) {
+    /**
+     * What to acquire, for which owner, and how.
+     *
+     * @param inUse numbers of the acquires whose cached locks the owner is using
+     */
+    record AcquireSpec(
+            LockRequest lock,
+            AcquireOptions options,
+            @Nullable DetachedHold detached,
+            List<Long> inUse) {
         static AcquireSpec of(LockKey lock, long owner, AcquireOptions options) {
             return of(lock, owner, options, null);
         }
@@ -86,7 +97,12 @@ final class Calls {
                             lock.mode(),
                             AcquireTerms.of(minHoldMillis, lock.others(), false)),
                     options,
-                    detached);
+                    detached,
+                    List.of());
+        }
+
+        AcquireSpec whileUsing(List<Long> numbers) {
+            return numbers.isEmpty() ? this : new AcquireSpec(lock, options, detached, numbers);
         }
     }
 
@@ -243,12 +259,17 @@ final class Calls {
             AcquireCall.WaitMode waitMode,
             CallPromise<Optional<Hold>> promise,
             AcquireCall.@Nullable Timeout timeout) {
-        return new AcquireCall(spec, waitMode, promise, timeout, roundTrip, openCalls);
+        return new AcquireCall(spec, waitMode, promise, timeout, roundTrip, openCalls, cacheFor);
     }
 
     private void submit(AcquireCall call) {
         if (!openCalls.add(call)) {
             call.fail(() -> Messages.tooManyCalls(OpenCalls.MAX));
+            return;
+        }
+        Hold cached = keeper.takeCached(call);
+        if (cached != null) {
+            call.complete(Optional.of(cached));
             return;
         }
         try {
@@ -288,6 +309,7 @@ final class Calls {
      * Returns what was granted, or nothing if its maxHold was over before this thread ran.
      *
      * @throws SessionExpiredException if the session was lost before this thread ran
+     * @throws LockLostException if an operator freed the lock before this thread ran
      */
     private static Optional<Hold> stillHeld(CallPromise<Optional<Hold>> promise) {
         Optional<Hold> hold = promise.get();
@@ -297,6 +319,9 @@ final class Calls {
         }
         if (lost == LossReason.MAX_HOLD_REACHED) {
             return Optional.empty();
+        }
+        if (lost == LossReason.FORCED) {
+            throw hold.get().lostException(lost);
         }
         throw new SessionExpiredException(lost, hold.get().lender().explanation(lost));
     }

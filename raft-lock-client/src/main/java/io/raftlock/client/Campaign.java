@@ -96,6 +96,7 @@ final class Campaign implements Candidate, Runnable {
     private void lead(LockGrant grant) {
         CallPromise<Boolean> over = CallPromise.forThisThread();
         CompletionStage<Void> unused = grant.lost().thenRun(() -> over.complete(true));
+        unused = grant.releaseRequested().thenRun(() -> over.complete(true));
         if (!wakeBy(() -> over.complete(true)) || !grant.isHeld()) {
             return;
         }

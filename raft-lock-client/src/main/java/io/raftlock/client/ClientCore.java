@@ -50,12 +50,7 @@ record ClientCore(
                         random);
         Calls calls =
                 new Calls(
-                        loop,
-                        keeper,
-                        callbacks,
-                        endpoints,
-                        builder.requestTimeout,
-                        new OpenCalls(loop, metrics));
+                        loop, keeper, callbacks, endpoints, builder, new OpenCalls(loop, metrics));
         Elections elections = new Elections(loop, keeper, callbacks, parts.threadName());
         return new ClientCore(
                 name,

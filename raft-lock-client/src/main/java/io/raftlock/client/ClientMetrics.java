@@ -29,6 +29,12 @@ interface ClientMetrics {
     /** The number of locks that are held changes by that much. */
     default void held(int change) {}
 
+    /** The number of locks that stay with the client unused changes by that much. */
+    default void cached(int change) {}
+
+    /** An acquire needed no message. */
+    default void cacheHit(LockRequest lock) {}
+
     /** A hold has ended. */
     default void heldFor(LockRequest lock, long nanos) {}
 

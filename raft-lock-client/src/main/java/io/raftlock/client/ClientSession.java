@@ -9,6 +9,7 @@ import io.raftlock.protocol.SessionSecret;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -77,7 +78,7 @@ final class ClientSession implements Lender {
         this.sender = new RequestSender(loop, link, random, usedNumbers);
         this.secret = secret;
         this.keeper = keeper;
-        this.holds = new SessionHolds(loop, callbacks, this);
+        this.holds = new SessionHolds(loop, callbacks, this, sender);
         this.acquires = new SessionAcquires(this, loop, sender, holds, callbacks);
     }
 
@@ -147,6 +148,11 @@ final class ClientSession implements Lender {
         return sender.isAttached();
     }
 
+    /** Any thread. */
+    LockCache cache() {
+        return holds.cache();
+    }
+
     void acquire(AcquireCall call) {
         acquires.submit(call);
     }
@@ -169,6 +175,12 @@ final class ClientSession implements Lender {
         LossReason reason = ended;
         if (reason != null) {
             call.lost(reason);
+            return;
+        }
+        Hold hold = call.hold();
+        if (hold.cached() != null && holds.uncached(hold.number()) != hold) {
+            // The cluster would take the new end for that of the lock's next use.
+            call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
             return;
         }
         call.begin(loop.nanoTime());
@@ -260,6 +272,9 @@ final class ClientSession implements Lender {
         } else if (request instanceof CommandCall command) {
             sender.settle(command);
             command.promise().complete(response);
+        } else if (request instanceof RenewCall renew) {
+            sender.settle(renew);
+            cache().renewed(renew.granted(), response);
         } else if (request instanceof ExtendCall extend
                 && response instanceof Response.Granted granted) {
             sender.settle(extend);
@@ -278,7 +293,7 @@ final class ClientSession implements Lender {
         extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);
         if (lost != null) {
             // The old end came before this answer, but the cluster has the new one.
-            release(new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null));
+            release(ReleaseCall.unawaited(hold));
         }
     }
 
@@ -315,6 +330,9 @@ final class ClientSession implements Lender {
         } else if (request instanceof CommandCall command) {
             sender.settle(command);
             command.promise().fail(() -> Messages.refusal(command.name(), refused));
+        } else if (request instanceof RenewCall renew) {
+            sender.settle(renew);
+            cache().renewed(renew.granted(), refused);
         }
     }
 
@@ -325,7 +343,7 @@ final class ClientSession implements Lender {
             release.promise().fail(() -> Messages.refusal(release.hold().name(), refused));
             if (release.isDetach()) {
                 // The cluster still has the hold, which this client has given up.
-                release(new ReleaseCall(release.hold(), CallPromise.withCallback(() -> {}), null));
+                release(ReleaseCall.unawaited(release.hold()));
             }
         }
     }
@@ -344,6 +362,9 @@ final class ClientSession implements Lender {
             return;
         }
         holds.sampleClock(answer.clockMillis(), sentNanos);
+        // First, so that no thread sees these holds with a longer lease.
+        answer.gone().forEach(holds::gone);
+        answer.recalled().forEach(recall -> recalled(recall, sentNanos));
         confirm(sentNanos);
         for (Response.Grant grant : answer.grants()) {
             pushed(grant);
@@ -367,9 +388,22 @@ final class ClientSession implements Lender {
         }
     }
 
+    /** See {@link SessionHolds#recalled}. The recall may have overtaken its grant. */
+    void recalled(Response.Recall recall, long sinceNanos) {
+        AcquireCall call = acquires.find(recall.number());
+        if (call == null) {
+            holds.recalled(recall, sinceNanos);
+        } else {
+            call.whenHeld(() -> holds.recalled(recall, sinceNanos));
+        }
+    }
+
     @Override
     public void holdEnded(Hold hold, LossReason reason) {
         holdEnded(hold.number(), reason);
+        if (reason == LossReason.FORCED) {
+            holds.graceEnded(hold);
+        }
     }
 
     /** Whether an owner in this client holds the lock, or may get it. */
@@ -404,13 +438,15 @@ final class ClientSession implements Lender {
         if (current != null) {
             current.lease.expire();
         }
+        // Otherwise a delayed retry would be sent on whatever connection there is then.
+        sender.detached();
+        cache().evictAll();
         List<NumberedRequest> open = sender.unanswered();
         open.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
         open.forEach(request -> fail(request, reason, why, failure));
         holds.loseAll(reason);
-        // Otherwise a delayed retry would be sent on whatever connection there is then.
-        sender.detached();
+
         return new Leftovers(
                 unsent,
                 open.stream()
@@ -420,7 +456,7 @@ final class ClientSession implements Lender {
                 sender.lastNumber());
     }
 
-    private static void fail(
+    private void fail(
             NumberedRequest request,
             LossReason reason,
             String why,
@@ -430,7 +466,12 @@ final class ClientSession implements Lender {
         } else if (request instanceof ExtendCall extend) {
             extend.lost(reason);
         } else if (request instanceof CommandCall command) {
-            command.lost(reason, why);
+            if (opened == null && reason == LossReason.SESSION_EXPIRED) {
+                // The cluster has refused to open it.
+                command.promise().fail(failure);
+            } else {
+                command.lost(reason, why);
+            }
         }
     }
 

@@ -163,7 +163,9 @@ final class ClusterLock implements DistributedLock {
                 return true;
             }
             Optional<Hold> hold =
-                    attempt.acquire(Calls.AcquireSpec.of(key, owner.number(), options));
+                    attempt.acquire(
+                            Calls.AcquireSpec.of(key, owner.number(), options)
+                                    .whileUsing(owner.cachedInUse(key)));
             hold.ifPresent(acquired -> owner.acquired(key, acquired));
             return hold.isPresent();
         } finally {

@@ -34,8 +34,9 @@ public final class DetachedHold {
     }
 
     /**
-     * Returns the token of the hold that was detached. It is the highest of the lock until somebody
-     * takes the hold up.
+     * Returns the token with which the cluster granted the hold. It is the highest of the lock
+     * until somebody takes the hold up, unless the lock was cached: then it is that of its first
+     * use.
      */
     public FencingToken token() {
         return token;

@@ -61,7 +61,7 @@ final class ExtendCall extends NumberedRequest {
                 answeredUpTo,
                 hold.name(),
                 hold.owner(),
-                hold.token().value(),
+                hold.grantedToken().value(),
                 holdMillis);
     }
 }

@@ -89,6 +89,11 @@ final class HeldGrant implements LockGrant {
     }
 
     @Override
+    public CompletionStage<String> releaseRequested() {
+        return hold.releaseRequested();
+    }
+
+    @Override
     public void release() {
         // Checked first: a call that is refused here has released nothing, and can be repeated on
         // another thread.

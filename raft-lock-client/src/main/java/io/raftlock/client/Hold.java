@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -24,7 +25,7 @@ final class Hold {
     /** Per check; the next one warns of the others. */
     private static final int MAX_WARNINGS = 10;
 
-    private static final State.Held UNLIMITED = new State.Held(null);
+    private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
     private static final State.Over RELEASED = new State.Over(null);
 
     private final LockRequest lock;
@@ -33,11 +34,18 @@ final class Hold {
     /** Null if the cluster has not granted the lock. */
     private final @Nullable FencingToken token;
 
+    /** The lock of which this is one use, or null if the acquire did not ask for caching. */
+    private final @Nullable CachedLock cached;
+
     private final Loop loop;
     private final Lender lender;
     private final AtomicReference<State> state;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+    private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
     private Loop.Timer timer = Loop.Timer.NONE;
+
+    /** When the time that an operator has left is over, or null. Owned by the loop. */
+    private @Nullable Long forcedEndNanos;
 
     // Set before anybody has the hold.
     private ClientMetrics metrics = ClientMetrics.NONE;
@@ -49,9 +57,10 @@ final class Hold {
     /** A hold goes on until it is over, and never again after that. */
     private sealed interface State {
         /**
-         * @param deadlineNanos when its maxHold is over, or null if it has none
+         * @param deadlineNanos when its time is over, or null if it has no limit
+         * @param atDeadline why it is lost then
          */
-        record Held(@Nullable Long deadlineNanos) implements State {
+        record Held(@Nullable Long deadlineNanos, LossReason atDeadline) implements State {
             boolean isOver(long nowNanos) {
                 return deadlineNanos != null && nowNanos - deadlineNanos >= 0;
             }
@@ -77,11 +86,40 @@ final class Hold {
         this.lock = call.lock();
         this.number = call.number();
         this.token = token;
+        this.cached = null;
         this.loop = loop;
         this.lender = lender;
         this.state =
                 new AtomicReference<>(
-                        deadlineNanos == null ? UNLIMITED : new State.Held(deadlineNanos));
+                        deadlineNanos == null
+                                ? UNLIMITED
+                                : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED));
+    }
+
+    /** Makes one use of a cached lock. */
+    Hold(CachedLock cached, FencingToken token) {
+        Hold granted = cached.granted();
+        this.lock = granted.lock;
+        this.number = granted.number;
+        this.token = token;
+        this.cached = cached;
+        this.loop = granted.loop;
+        this.lender = granted.lender;
+        this.state = new AtomicReference<>(UNLIMITED);
+    }
+
+    /** Returns the lock of which this is one use, or null. It may have been evicted since. */
+    @Nullable CachedLock cached() {
+        return cached;
+    }
+
+    /** Returns the token by which the cluster knows the hold. */
+    FencingToken grantedToken() {
+        return cached == null ? token() : cached.granted().token();
+    }
+
+    String metadata() {
+        return lock.metadata();
     }
 
     LockName name() {
@@ -104,9 +142,11 @@ final class Hold {
 
     /** The owner is about to receive the hold. */
     void measure(ClientMetrics newMetrics) {
-        metrics = newMetrics;
-        heldSinceNanos = loop.nanoTime();
-        metrics.held(1);
+        if (metrics != newMetrics) {
+            metrics = newMetrics;
+            heldSinceNanos = loop.nanoTime();
+            metrics.held(1);
+        }
     }
 
     /** Nobody has received the hold. */
@@ -120,6 +160,7 @@ final class Hold {
         metrics.lost(lock, reason);
     }
 
+    /** Returns the owner that the cluster knows: of a cached lock, its first user. */
     long owner() {
         return lock.owner();
     }
@@ -226,7 +267,7 @@ final class Hold {
     private State stateAt(long nowNanos) {
         State current = current();
         while (current instanceof State.Held held && held.isOver(nowNanos)) {
-            boolean unused = end(held, new State.Over(LossReason.MAX_HOLD_REACHED));
+            boolean unused = end(held, new State.Over(held.atDeadline));
             current = current();
         }
         return current;
@@ -240,6 +281,28 @@ final class Hold {
     /** Returns a stage that completes on the callback executor if the hold is lost. */
     CompletionStage<LossReason> lost() {
         return lost.minimalCompletionStage();
+    }
+
+    /** Returns a stage that completes on the callback executor if an operator frees the lock. */
+    CompletionStage<String> releaseRequested() {
+        return releaseRequested.minimalCompletionStage();
+    }
+
+    /** An operator frees the lock: the hold ends at that time at the latest. Loop thread. */
+    void force(long endNanos, String reason, Callbacks callbacks) {
+        if (forcedEndNanos != null && endNanos - forcedEndNanos >= 0) {
+            return;
+        }
+        boolean isFirst = forcedEndNanos == null;
+        forcedEndNanos = endNanos;
+        if (setDeadline(deadlineNanos()) && isFirst) {
+            LOG.warn(
+                    "an operator frees the lock \"{}\"{}; release it within {} ms, or it is lost",
+                    label(),
+                    reason.isEmpty() ? "" : " (" + reason + ")",
+                    TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - loop.nanoTime())));
+            callbacks.run(() -> releaseRequested.complete(reason));
+        }
     }
 
     /** Ends the hold at its owner's request; false if it was lost or released before. */
@@ -284,7 +347,7 @@ final class Hold {
         return isFirst;
     }
 
-    /** Ends the hold when its maxHold is over, if it has one. Loop thread. */
+    /** Ends the hold at its deadline, if it has one. Loop thread. */
     void startTimer() {
         timer.cancel();
         long now = loop.nanoTime();
@@ -294,12 +357,20 @@ final class Hold {
         if (deadline != null) {
             timer =
                     loop.schedule(
-                            () -> lender.holdEnded(this, LossReason.MAX_HOLD_REACHED),
+                            () -> lender.holdEnded(this, heldUntil(deadline).atDeadline),
                             Math.max(0, deadline - now));
         }
     }
 
-    /** Returns when maxHold is over, or null if the hold has none or has ended. */
+    /** No extension reaches beyond the time that an operator has left. */
+    private State.Held heldUntil(@Nullable Long deadlineNanos) {
+        return forcedEndNanos != null
+                        && (deadlineNanos == null || forcedEndNanos - deadlineNanos <= 0)
+                ? new State.Held(forcedEndNanos, LossReason.FORCED)
+                : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED);
+    }
+
+    /** Returns the deadline, or null if the hold has none or has ended. */
     @Nullable Long deadlineNanos() {
         return current() instanceof State.Held held ? held.deadlineNanos : null;
     }
@@ -310,7 +381,7 @@ final class Hold {
         // Other threads can only end the hold.
         boolean isSet =
                 current instanceof State.Held
-                        && state.compareAndSet(current, new State.Held(deadlineNanos));
+                        && state.compareAndSet(current, heldUntil(deadlineNanos));
         if (isSet) {
             startTimer();
         }

@@ -76,7 +76,7 @@ final class HoldCalls {
      * @throws LockLostException if the hold had ended before
      */
     DetachedHold detach(Hold hold, long reservedMillis) {
-        DetachedHold detached = new DetachedHold(hold.label(), hold.token(), newSecret());
+        DetachedHold detached = new DetachedHold(hold.label(), hold.grantedToken(), newSecret());
         CallPromise<Hold> promise = CallPromise.forThisThread();
         startRelease(hold, promise, new ReleaseCall.Reservation(reservedMillis, detached.secret()));
         promise.await();
@@ -110,6 +110,11 @@ final class HoldCalls {
         if (!hold.startRelease()) {
             LossReason reason = hold.lossReason();
             promise.fail(() -> lostOrReleased(hold, reason));
+            return;
+        }
+        CachedLock cached = hold.cached();
+        if (reservation == null && cached != null && cached.keep()) {
+            promise.complete(hold);
             return;
         }
         ReleaseCall call = new ReleaseCall(hold, promise, reservation);

@@ -104,7 +104,8 @@ public interface LockGrant extends AutoCloseable {
     /**
      * Releases the lock, and waits until the cluster confirms it or the session's lease is over,
      * whichever is first. Not interruptible; the interrupt flag stays set. A second call returns at
-     * once and does nothing.
+     * once and does nothing. A lock that stays with the client ({@link AcquireOptions#cacheFor})
+     * needs no confirmation.
      *
      * @throws LockLostException if the hold was lost before the release took effect
      * @throws OutcomeUnknownException if the client is closed meanwhile and the cluster is not

@@ -15,6 +15,7 @@ import io.raftlock.protocol.SessionId;
  * @param clientPid process id of the holder
  * @param metadata of the acquire ({@link AcquireOptions#metadata}), or empty
  * @param waiters how many wait for the lock
+ * @param lastToken the greatest that the holder can have: above {@code token} if the lock is cached
  */
 public record LockInfo(
         String name,
@@ -24,7 +25,29 @@ public record LockInfo(
         String clientHost,
         long clientPid,
         String metadata,
-        int waiters) {
+        int waiters,
+        FencingToken lastToken) {
+
+    /** Describes a lock that is not cached. */
+    public LockInfo(
+            String name,
+            FencingToken token,
+            SessionId session,
+            String clientName,
+            String clientHost,
+            long clientPid,
+            String metadata,
+            int waiters) {
+        this(name, token, session, clientName, clientHost, clientPid, metadata, waiters, token);
+    }
+
+    /**
+     * Returns whether the lock stays with its client ({@link AcquireOptions#cacheFor}), which alone
+     * knows whether it is in use.
+     */
+    public boolean isCached() {
+        return lastToken.compareTo(token) > 0;
+    }
 
     static LockInfo of(LockName name, Response.LockHeld held) {
         return new LockInfo(
@@ -35,6 +58,7 @@ public record LockInfo(
                 held.client().host(),
                 held.client().pid(),
                 held.metadata(),
-                held.waiters());
+                held.waiters(),
+                new FencingToken(held.lastToken()));
     }
 }

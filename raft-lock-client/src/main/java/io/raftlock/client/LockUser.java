@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param token of the grant; empty for one that waits
  * @param heldFor since the grant, without the time in which no node led; empty for one that waits
  * @param left until the hold ends at the latest; empty if there is no limit
+ * @param isCached as of {@link LockInfo#isCached}
  */
 public record LockUser(
         Optional<SessionId> session,
@@ -29,7 +30,32 @@ public record LockUser(
         int permits,
         Optional<FencingToken> token,
         Optional<Duration> heldFor,
-        Optional<Duration> left) {
+        Optional<Duration> left,
+        boolean isCached) {
+
+    /** Describes a user that does not cache the lock. */
+    public LockUser(
+            Optional<SessionId> session,
+            String clientName,
+            String clientHost,
+            long clientPid,
+            String metadata,
+            int permits,
+            Optional<FencingToken> token,
+            Optional<Duration> heldFor,
+            Optional<Duration> left) {
+        this(
+                session,
+                clientName,
+                clientHost,
+                clientPid,
+                metadata,
+                permits,
+                token,
+                heldFor,
+                left,
+                false);
+    }
 
     static LockUser of(LockParty party, long clockMillis) {
         return new LockUser(
@@ -43,7 +69,8 @@ public record LockUser(
                         ? Optional.empty()
                         : Optional.of(new FencingToken(party.token())),
                 between(party.sinceMillis(), clockMillis, party.sinceMillis()),
-                between(clockMillis, party.untilMillis(), party.untilMillis()));
+                between(clockMillis, party.untilMillis(), party.untilMillis()),
+                party.isCached());
     }
 
     /** Returns the time between, or empty if the known time is 0. */

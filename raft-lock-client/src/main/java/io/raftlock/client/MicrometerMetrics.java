@@ -41,6 +41,7 @@ final class MicrometerMetrics implements ClientMetrics {
     private final Map<String, LockMeters> locks = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger held = new AtomicInteger();
+    private final AtomicInteger cached = new AtomicInteger();
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private boolean isClosed;
@@ -78,6 +79,7 @@ final class MicrometerMetrics implements ClientMetrics {
         addGauge(CONNECTED, connected, "1 while a leader serves the client, otherwise 0");
         addGauge(PREFIX + "waiting", waiting, "Calls that wait for a lock now");
         addGauge(PREFIX + "held", held, "Locks that the client holds now");
+        addGauge(PREFIX + "cached", cached, "Locks that stay with the client and are not in use");
     }
 
     private void addGauge(String name, AtomicInteger value, String description) {
@@ -93,6 +95,7 @@ final class MicrometerMetrics implements ClientMetrics {
         private final Map<Outcome, Timer> acquires = new EnumMap<>(Outcome.class);
         private final Map<LossReason, Counter> losses = new EnumMap<>(LossReason.class);
         private final Timer holds;
+        private final Counter cacheHits;
 
         LockMeters(String lock) {
             Tags all = tags.and("lock", lock);
@@ -116,6 +119,13 @@ final class MicrometerMetrics implements ClientMetrics {
                                             .register(registry)));
                 }
             }
+            cacheHits =
+                    add(
+                            Counter.builder(PREFIX + "cache.hits")
+                                    .tags(all)
+                                    .description(
+                                            "Acquires of locks that had stayed with the client")
+                                    .register(registry));
             holds =
                     add(
                             Timer.builder(PREFIX + "holds")
@@ -151,6 +161,19 @@ final class MicrometerMetrics implements ClientMetrics {
     @Override
     public void held(int change) {
         held.addAndGet(change);
+    }
+
+    @Override
+    public void cached(int change) {
+        cached.addAndGet(change);
+    }
+
+    @Override
+    public void cacheHit(LockRequest lock) {
+        LockMeters found = metersOf(lock);
+        if (found != null) {
+            found.cacheHits.increment();
+        }
     }
 
     @Override

@@ -36,6 +36,9 @@ final class NodeConnection implements Transport.Listener {
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** A leader keeps a try of a cached lock for up to a second, until its client answers. */
+    private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
+
     /** The first version of the protocol that has optional fields. */
     private static final int FIRST_WITH_OPTIONAL_FIELDS = 2;
 
@@ -75,7 +78,7 @@ final class NodeConnection implements Transport.Listener {
      */
     private long knownMembers;
 
-    private record Call(LeaderLink.ResponseHandler handler, long sentNanos) {}
+    private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTry) {}
 
     /** The owner of the connection. */
     interface Owner {
@@ -170,7 +173,8 @@ final class NodeConnection implements Transport.Listener {
             silentSince = now;
         }
         lastCallId++;
-        calls.put(lastCallId, new Call(handler, now));
+        boolean isTry = request instanceof Request.Acquire acquire && !acquire.queue();
+        calls.put(lastCallId, new Call(handler, now, isTry));
         if (isGreeted && !isWatched) {
             watch(silenceNanos);
         }
@@ -178,9 +182,22 @@ final class NodeConnection implements Transport.Listener {
                 new RequestFrame(
                         ProtocolLimits.DEFAULT_GROUP,
                         lastCallId,
-                        request,
+                        understood(request),
                         asksForMembers(request) ? knownMembers : RequestFrame.NOT_ASKED,
                         0));
+    }
+
+    /** An old node grants the lock without caching. */
+    private Request understood(Request request) {
+        if (version < FIRST_WITH_OPTIONAL_FIELDS && request instanceof Request.Acquire acquire) {
+            return new Request.Acquire(
+                    acquire.session(),
+                    acquire.number(),
+                    acquire.answeredUpTo(),
+                    acquire.queue(),
+                    acquire.lock().withCaching(false, List.of()));
+        }
+        return request;
     }
 
     /** Clients with a session send keep-alives, and those without one can only describe locks. */
@@ -242,15 +259,25 @@ final class NodeConnection implements Transport.Listener {
         timer = loop.schedule(() -> checkSilence(due), delayNanos);
     }
 
+    /** Returns how much longer the node may be silent, as far as this call goes. */
+    private long dueInNanos(Call call, long now) {
+        long allowed = call.isTry ? Math.max(silenceNanos, TRY_NANOS) : silenceNanos;
+        return allowed - Math.min(now - silentSince, now - call.sentNanos);
+    }
+
     private void checkSilence(long due) {
         isWatched = false;
         long now = loop.nanoTime();
         if (calls.isEmpty()) {
             return;
         }
-        long left = silentSince + silenceNanos - now;
+        long left =
+                calls.values().stream()
+                        .mapToLong(call -> dueInNanos(call, now))
+                        .min()
+                        .orElseThrow();
         if (left > 0) {
-            watch(left);
+            watch(Math.min(left, silenceNanos));
         } else if (now - due > LATE_TIMER_NANOS) {
             // Answers may be waiting in the socket: they are read before the next check.
             watch(LATE_TIMER_NANOS);

@@ -15,7 +15,7 @@ import java.util.Objects;
  * answered. Owned by the loop.
  */
 abstract sealed class NumberedRequest implements LeaderLink.ResponseHandler
-        permits AcquireCall, CancelCall, CommandCall, ExtendCall, ReleaseCall {
+        permits AcquireCall, CancelCall, CommandCall, ExtendCall, ReleaseCall, RenewCall {
     private static final Logger LOG = LoggerFactory.getLogger(NumberedRequest.class);
 
     private @Nullable ClientSession session;

@@ -19,6 +19,10 @@ final class OpenCalls {
         this.metrics = metrics;
     }
 
+    ClientMetrics metrics() {
+        return metrics;
+    }
+
     /** Begins a call; false if there are too many. */
     boolean add(AcquireCall call) {
         if (isMeasured(call)) {

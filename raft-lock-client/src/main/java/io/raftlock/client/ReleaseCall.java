@@ -26,6 +26,11 @@ final class ReleaseCall extends NumberedRequest {
         this.reservation = reservation;
     }
 
+    /** Returns a release for which no caller waits. */
+    static ReleaseCall unawaited(Hold hold) {
+        return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
+    }
+
     boolean isDetach() {
         return reservation != null;
     }
@@ -52,11 +57,11 @@ final class ReleaseCall extends NumberedRequest {
                     answeredUpTo,
                     hold.name(),
                     hold.owner(),
-                    hold.token().value(),
+                    hold.grantedToken().value(),
                     reservation.millis(),
                     reservation.secret());
         }
         return new Request.Release(
-                in, number(), answeredUpTo, hold.name(), hold.owner(), hold.token().value());
+                in, number(), answeredUpTo, hold.name(), hold.owner(), hold.grantedToken().value());
     }
 }

@@ -2,6 +2,7 @@ package io.raftlock.client;
 
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,13 @@ final class RequestSender {
     void submitUrgent(NumberedRequest request) {
         urgent.add(request);
         sendWaiting();
+    }
+
+    /** Answers a recall. Needs no number and no retry: the cluster repeats the recall. */
+    void reportInUse(LockName name) {
+        if (session != null) {
+            link.send(new Request.InUse(session, name), (response, sent) -> {});
+        }
     }
 
     /** Removes a call that has not been sent. */

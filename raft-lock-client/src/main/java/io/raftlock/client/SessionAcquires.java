@@ -52,6 +52,7 @@ final class SessionAcquires {
         if (!call.wasSent()) {
             sender.withdraw(call);
             delayed.remove(call);
+            holds.cache().giveUp(call);
         } else {
             CancelCall cancel = call.startCancel();
             if (cancel != null) {
@@ -76,6 +77,7 @@ final class SessionAcquires {
         List<AcquireCall> waiting = sender.acquires();
         waiting.addAll(queue.calls());
         waiting.addAll(delayed);
+        waiting.addAll(holds.cache().waiting());
         return waiting;
     }
 
@@ -95,16 +97,20 @@ final class SessionAcquires {
     void granted(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
         forget(call);
-        Hold hold = holds.create(call, grant);
-        LossReason reason = hold.lossReason();
+        Hold granted = holds.create(call, grant);
+        LossReason reason = granted.lossReason();
         if (reason != null) {
             lost(call, reason);
             giveUp(call);
             return;
         }
-        holds.add(hold);
+        Hold hold = holds.add(call, granted, grant);
+        call.held();
         if (call.complete(Optional.of(hold))) {
-            hold.startTimer();
+            // A use of a cached lock has no maxHold, and may be over already while its lock stays.
+            if (hold.cached() == null) {
+                hold.startTimer();
+            }
         } else {
             // The caller gave up first; its cancel frees the lock.
             Hold unused = holds.remove(call.number());

@@ -7,21 +7,35 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** The holds of a session, and the cluster clock by which some of them end. Owned by the loop. */
 final class SessionHolds {
+    /** From a forced loss until the lock passes on, as the cluster allows for other holds. */
+    private static final long TIME_TO_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Loop loop;
     private final Callbacks callbacks;
     private final ClientSession session;
+    private final RequestSender sender;
+    private final LockCache cache;
     private final LocalDeadlines deadlines = new LocalDeadlines();
 
-    /** By the numbers of their acquires. */
+    /** By the numbers of their acquires; without those in the cache. */
     private final Map<Long, Hold> holds = new HashMap<>();
 
-    SessionHolds(Loop loop, Callbacks callbacks, ClientSession session) {
+    SessionHolds(Loop loop, Callbacks callbacks, ClientSession session, RequestSender sender) {
         this.loop = loop;
         this.callbacks = callbacks;
         this.session = session;
+        this.sender = sender;
+        this.cache = new LockCache(loop, session, this, sender);
+    }
+
+    /** Any thread. */
+    LockCache cache() {
+        return cache;
     }
 
     /** Learns the cluster clock from an answer. */
@@ -48,13 +62,69 @@ final class SessionHolds {
         return new Hold(call, new FencingToken(grant.token()), loop, session, deadline);
     }
 
+    /** Adds what the cluster has granted, and returns the hold for the caller. */
+    Hold add(AcquireCall call, Hold granted, Response.Grant grant) {
+        if (call.cacheNanos() > 0) {
+            return cache.add(call, granted, grant);
+        }
+        add(granted);
+        return granted;
+    }
+
     void add(Hold hold) {
         holds.put(hold.number(), hold);
     }
 
     /** Removes and returns a hold; null if there is none with this number. */
     @Nullable Hold remove(long number) {
+        cache.evict(number);
         return holds.remove(number);
+    }
+
+    /** Returns a hold, whose lock is not cached from now on; null if nobody has it. */
+    @Nullable Hold uncached(long number) {
+        cache.evict(number);
+        return holds.get(number);
+    }
+
+    /**
+     * The cluster wants a lock back.
+     *
+     * @param sinceNanos from when the grace period counts
+     */
+    void recalled(Response.Recall recall, long sinceNanos) {
+        Hold hold = uncached(recall.number());
+        if (hold == null) {
+            return;
+        }
+        if (hold.cached() != null) {
+            sender.reportInUse(hold.name());
+        }
+        if (recall.graceMillis() > 0) {
+            hold.force(
+                    LocalDeadlines.earliestEnd(sinceNanos, recall.graceMillis()),
+                    recall.reason(),
+                    callbacks);
+        }
+    }
+
+    /** The cluster ends a forced hold by itself, but for a cached lock it waits for the client. */
+    void graceEnded(Hold hold) {
+        CachedLock cached = hold.cached();
+        if (cached != null) {
+            Loop.Timer unused =
+                    loop.schedule(
+                            () -> session.release(ReleaseCall.unawaited(cached.granted())),
+                            TIME_TO_STOP_NANOS);
+        }
+    }
+
+    /** The cluster no longer has that hold. Unless its time was over, an operator has ended it. */
+    void gone(long number) {
+        Hold hold = remove(number);
+        if (hold != null) {
+            lose(hold, Objects.requireNonNullElse(hold.lossReason(), LossReason.FORCED));
+        }
     }
 
     /** Whether somebody holds the lock. */
@@ -88,5 +158,6 @@ final class SessionHolds {
 
     void warnOfAbandoned() {
         Hold.warnOfAbandoned(holds.values());
+        Hold.warnOfAbandoned(cache.uses());
     }
 }

@@ -50,6 +50,9 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
     /** Nothing new is taken on, though the session is still open. */
     private boolean isDraining;
 
+    /** Why the connected leader does not attach the session for now, or null. */
+    private Response.@Nullable Refused limit;
+
     private Runnable whenClosed = () -> {};
 
     SessionKeeper(
@@ -114,6 +117,12 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         return current.suspectInNanos(nanos) == 0 ? SessionState.SUSPECT : SessionState.ACTIVE;
     }
 
+    /** Returns a hold for the call if its lock has stayed with this client, or null. Any thread. */
+    @Nullable Hold takeCached(AcquireCall call) {
+        ClientSession current = session;
+        return current == null ? null : current.cache().take(call);
+    }
+
     void acquire(AcquireCall call) {
         if (closed || isDraining) {
             call.fail(Messages::closed);
@@ -130,6 +139,9 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         ClientSession current = liveSession();
         // Also for a call that is refused: the next one may be served then.
         link.connect();
+        if (current.cache().serve(call) || refuseAtLimit(call)) {
+            return;
+        }
         if (outage.isLocal(call)) {
             submitLocally(current, call);
         } else if (!outage.refuse(call)) {
@@ -192,8 +204,11 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     /** Also while the client waits for its holders: their work may end with a command. */
     void command(CommandCall call) {
+        Response.Refused refused = limit;
         if (closed) {
             call.promise().fail(Messages::closed);
+        } else if (refused != null) {
+            call.promise().fail(() -> Messages.refusal(call.name(), refused));
         } else {
             liveSession().command(call);
             link.connect();
@@ -259,6 +274,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     @Override
     public void linkDown() {
+        limit = null;
         connection.interrupted();
         ClientSession current = session;
         if (current != null) {
@@ -289,6 +305,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     @Override
     public void attached(ClientSession current) {
+        limit = null;
         outage.end();
         if (!current.isLeaseLive(loop.nanoTime())) {
             lost(current, LossReason.LEASE_RAN_OUT);
@@ -310,6 +327,18 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         current.end(LossReason.SESSION_EXPIRED, "", () -> Messages.sessionRefused(refused))
                 .unsent()
                 .forEach(call -> call.fail(() -> Messages.sessionRefused(refused)));
+    }
+
+    /** Fails the calls that the cluster knows nothing of. Holds and places in queues stay. */
+    @Override
+    public void limited(Response.Refused refused) {
+        limit = refused;
+        failWaiting(call -> !call.wasSent() && refuseAtLimit(call));
+    }
+
+    private boolean refuseAtLimit(AcquireCall call) {
+        Response.Refused refused = limit;
+        return refused != null && call.fail(() -> Messages.refusal(call.name(), refused));
     }
 
     @Override
@@ -368,6 +397,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         }
         LOG.warn("session {} is lost: {}", current, Messages.of(reason, explanation));
         hasLostSession = true;
+        limit = null;
         session = null;
         stopTimers();
         ClientSession.Leftovers leftovers =
@@ -404,6 +434,13 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         }
         if (response instanceof Response.Granted granted) {
             current.pushed(granted.grant());
+        } else if (response instanceof Response.Recall recall) {
+            current.recalled(recall, loop.nanoTime());
+            if (recall.graceMillis() > 0) {
+                // Nobody knows how long a push was on its way. This answer tells what is left for
+                // certain.
+                keepAlive(current);
+            }
         } else if (response instanceof Response.HoldEnded ended) {
             current.holdEnded(ended.number(), LossReason.of(ended.reason()));
         } else if (response instanceof Response.SessionEnded ended
@@ -416,6 +453,10 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
     void drain() {
         isDraining = true;
         failWaiting(call -> call.fail(Messages::closed));
+        ClientSession current = session;
+        if (current != null) {
+            current.cache().evictAll();
+        }
     }
 
     /** Whether nothing is held and no release or command is under way. */

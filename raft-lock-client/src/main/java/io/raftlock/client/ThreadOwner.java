@@ -1,9 +1,16 @@
 package io.raftlock.client;
 
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,6 +21,9 @@ final class ThreadOwner {
     private final long number;
     private final OwedUnlocks owed;
     private final Map<LockKey, Reentrant> holds = new HashMap<>();
+
+    /** Those that are uses of cached locks: the cluster does not know whose they are. */
+    private final Set<LockKey> cached = new LinkedHashSet<>();
 
     /** A hold and its reentrancy count. */
     private static final class Reentrant {
@@ -91,6 +101,33 @@ final class ThreadOwner {
     void acquired(LockKey lock, Hold hold) {
         hold.setHolder(Holder.thisThread());
         holds.put(lock, new Reentrant(hold));
+        if (hold.cached() != null) {
+            cached.add(lock);
+        }
+    }
+
+    /**
+     * Returns the numbers of the acquires whose cached locks this thread is using.
+     *
+     * @throws LockRefusedException if one of them is in the set of locks that it wants
+     */
+    List<Long> cachedInUse(LockKey wanted) {
+        if (cached.isEmpty()) {
+            return List.of();
+        }
+        for (LockName name : wanted.names()) {
+            LockKey single = new LockKey(name, wanted.mode());
+            if (cached.contains(single) && leftNanos(single) > 0) {
+                throw new LockRefusedException(
+                        RefusalCode.ALREADY_HELD,
+                        "this thread holds the lock \"%s\" already; unlock it before locking a set with it"
+                                .formatted(name));
+            }
+        }
+        return cached.stream()
+                .limit(ProtocolLimits.MAX_HOLDS_IN_USE)
+                .map(lock -> Objects.requireNonNull(holds.get(lock)).hold.number())
+                .toList();
     }
 
     /**
@@ -156,12 +193,14 @@ final class ThreadOwner {
             return null;
         }
         holds.remove(lock);
+        cached.remove(lock);
         return found.hold;
     }
 
     /** The thread is told of the loss, and may acquire the lock again from now on. */
     private void markTold(LockKey lock, int unlocksLeft, LossReason lost) {
         Reentrant ended = holds.remove(lock);
+        cached.remove(lock);
         if (ended != null) {
             ended.hold.markTold();
         }

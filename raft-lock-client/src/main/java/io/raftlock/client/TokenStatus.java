@@ -7,7 +7,10 @@ import java.util.Optional;
  * lock protects.
  */
 public enum TokenStatus {
-    /** The lock is held by the grant with this token. */
+    /**
+     * The lock is held by the grant with this token, or has stayed with its client since ({@link
+     * AcquireOptions#cacheFor}).
+     */
     CURRENT,
 
     /** The lock has been granted to somebody else since, or nobody holds it. */
@@ -17,7 +20,9 @@ public enum TokenStatus {
     UNKNOWN;
 
     static TokenStatus of(FencingToken token, Optional<LockInfo> held) {
-        int order = held.map(LockInfo::token).map(token::compareTo).orElse(-1);
-        return order == 0 ? CURRENT : order < 0 ? STALE : UNKNOWN;
+        if (held.isEmpty() || token.compareTo(held.get().token()) < 0) {
+            return STALE;
+        }
+        return token.compareTo(held.get().lastToken()) <= 0 ? CURRENT : UNKNOWN;
     }
 }

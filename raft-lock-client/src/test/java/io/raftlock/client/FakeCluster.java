@@ -228,6 +228,10 @@ final class FakeCluster implements Transport {
         locks.expire(id);
     }
 
+    void setSpareTokens(int count) {
+        locks.spareTokens = count;
+    }
+
     void wipe() {
         locks.wipe();
     }
@@ -311,7 +315,9 @@ final class FakeCluster implements Transport {
         if (request instanceof Request.DescribeLock describe) {
             return locks.details(describe.name());
         }
-        return sessionAnswer(from, request);
+        return request instanceof Request.InUse
+                ? new Response.Done()
+                : sessionAnswer(from, request);
     }
 
     private String hintOf(Node node) {

@@ -41,6 +41,9 @@ final class FakeLocks {
 
     private long index = 100;
 
+    /** How many come with a cached lock for which nobody waits. */
+    int spareTokens = 4_095;
+
     static final class Session {
         final SessionId id;
         final SessionSecret secret;
@@ -70,7 +73,7 @@ final class FakeLocks {
 
         /** Whether the owner has a hold of its own, as a reader that wants to write does. */
         boolean isHeldByOwner(Waiter of) {
-            return holds.stream().anyMatch(hold -> hold.waiter.isOwner(of));
+            return holds.stream().anyMatch(hold -> !hold.isCached() && hold.waiter.isOwner(of));
         }
 
         boolean fits(Waiter next) {
@@ -97,7 +100,8 @@ final class FakeLocks {
                             || holds.stream()
                                     .anyMatch(
                                             hold ->
-                                                    hold.waiter.isOwner(next)
+                                                    !hold.isCached()
+                                                            && hold.waiter.isOwner(next)
                                                             && (mode.kind()
                                                                             != LockMode.Kind
                                                                                     .READ_WRITE
@@ -117,11 +121,21 @@ final class FakeLocks {
         final Waiter waiter;
         final long token;
         long deadlineMillis;
+        long lastSpare;
+        boolean isRecalled;
 
         Hold(Waiter waiter, long token, long deadlineMillis) {
             this.waiter = waiter;
             this.token = token;
             this.deadlineMillis = deadlineMillis;
+        }
+
+        boolean isCached() {
+            return lastSpare > token;
+        }
+
+        Response.Recall toRecall() {
+            return new Response.Recall(waiter.acquire.number(), token, 0, "");
         }
 
         Response.Grant toGrant() {
@@ -187,6 +201,7 @@ final class FakeLocks {
                 new Request.Acquire(
                         id, 1, 0, true, new LockRequest(new LockName(name), 1, 0, "stranger"));
         Lock lock = lock(acquire.lock().name());
+        recall(lock);
         lock.queue.add(new Waiter(stranger, acquire));
         grantNext(lock);
     }
@@ -341,6 +356,11 @@ final class FakeLocks {
             return release(session, release);
         } else if (request instanceof Request.ExtendHold extend) {
             return extend(session, extend);
+        } else if (request instanceof Request.RenewTokens renew) {
+            Hold hold = find(session, renew.name(), renew.owner(), renew.token());
+            return hold == null
+                    ? refused(ErrorCode.NOT_HOLDER)
+                    : withSpares(hold, renew.number(), ++index << 12);
         } else if (request instanceof Request.CancelAcquire cancel) {
             return cancel(session, cancel);
         } else if (request instanceof Request.DetachHold detach) {
@@ -357,6 +377,22 @@ final class FakeLocks {
         counts.put(down.name(), left);
         grantNext(lock(down.name()));
         return new Response.Counted(left);
+    }
+
+    private Response.Granted withSpares(Hold hold, long number, long position) {
+        int count = hold.isRecalled ? 0 : spareTokens;
+        hold.lastSpare = position + count;
+        return new Response.Granted(
+                new Response.Grant(number, hold.token, 0, position + 1, count), clockMillis());
+    }
+
+    private void recall(Lock lock) {
+        for (Hold hold : lock.holds) {
+            if (hold.isCached()) {
+                hold.isRecalled = true;
+                push.accept(hold.waiter.session, hold.toRecall());
+            }
+        }
     }
 
     private Response detach(Session session, Request.DetachHold detach) {
@@ -405,6 +441,7 @@ final class FakeLocks {
         if (objection != null) {
             return refused(objection);
         }
+        recall(lock);
         boolean isAhead = lock.isHeldByOwner(waiter);
         if (!acquire.queue() && !(lock.fits(waiter) && (isAhead || lock.queue.isEmpty()))) {
             return refused(ErrorCode.NOT_AVAILABLE);
@@ -500,7 +537,13 @@ final class FakeLocks {
                 gone.add(number);
             }
         }
-        return new Response.KeptAlive(clockMillis(), grants, gone);
+        List<Response.Recall> recalled =
+                locks.values().stream()
+                        .flatMap(lock -> lock.holds.stream())
+                        .filter(hold -> hold.isRecalled && hold.waiter.session == session)
+                        .map(Hold::toRecall)
+                        .toList();
+        return new Response.KeptAlive(clockMillis(), grants, gone, recalled);
     }
 
     private boolean waits(Session session, long number) {
@@ -537,7 +580,10 @@ final class FakeLocks {
             long longest = next.acquire.lock().maxHoldMillis();
             Hold hold = new Hold(next, token, longest == 0 ? 0 : clockMillis() + longest);
             lock.holds.add(hold);
-            Response.Granted granted = new Response.Granted(hold.toGrant(), clockMillis());
+            Response.Granted granted =
+                    next.acquire.lock().terms().isCached() && lock.queue.isEmpty()
+                            ? withSpares(hold, next.acquire.number(), token)
+                            : new Response.Granted(hold.toGrant(), clockMillis());
             if (next == asking) {
                 answer = granted;
             } else {
@@ -561,7 +607,8 @@ final class FakeLocks {
                         holds.get(0).waiter.session.id,
                         new ClientMetadata("fake", "host", 1),
                         holds.get(0).waiter.acquire.lock().metadata(),
-                        locks.get(name).queue.size());
+                        locks.get(name).queue.size(),
+                        Math.max(holds.get(0).token, holds.get(0).lastSpare));
     }
 
     Response details(LockName name) {

@@ -1,0 +1,136 @@
+package io.raftlock.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+
+import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Locks that an operator frees. */
+class ForcedReleaseTest extends CachingClient {
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    @RegisterExtension final CaughtLog log = new CaughtLog(Hold.class, Level.WARN);
+
+    private LockGrant plainGrant() {
+        return soon(lock.acquireAsync(UNCACHED));
+    }
+
+    private Response.Recall recall(Duration grace, String reason) {
+        return new Response.Recall(lastAcquire().number(), 0, grace.toMillis(), reason);
+    }
+
+    private void force() {
+        cluster.push(session(), recall(GRACE, "job hangs"));
+        loop.advance(ROUND_TRIP.multipliedBy(2));
+    }
+
+    private void keepAlivesSay(List<Long> gone, List<Response.Recall> recalled) {
+        cluster.answersInstead =
+                request ->
+                        request instanceof Request.KeepAlive
+                                ? new Response.KeptAlive(1_000, List.of(), gone, recalled)
+                                : null;
+    }
+
+    private static void assertForced(LockGrant grant) {
+        assertThat(grant.isHeld()).isFalse();
+        assertThat(grant.lost()).isCompletedWithValue(LossReason.FORCED);
+    }
+
+    @Test
+    void theHolderIsToldOnceAndLosesTheLockAfterTheGrace() {
+        LockGrant grant = plainGrant();
+        force();
+        assertThat(grant.releaseRequested()).isCompletedWithValue("job hangs");
+        assertThat(grant.remaining()).isBetween(GRACE.minusMillis(50), GRACE);
+        loop.advance(GRACE.dividedBy(2));
+        force();
+        loop.advance(GRACE.dividedBy(2));
+        assertForced(grant);
+        assertThat(log.lines()).singleElement().asString().contains("\"k\" (job hangs)");
+        loop.advance(GRACE);
+        assertThat(cluster.count(Request.Release.class)).isZero();
+    }
+
+    @Test
+    void aHolderThatFinishesInTimeLosesNothing() {
+        LockGrant grant = plainGrant();
+        force();
+        soon(grant.releaseAsync());
+        loop.advance(GRACE);
+        assertThat(grant.lost()).isNotDone();
+    }
+
+    @Test
+    void aPushThatWasLongOnItsWayIsCorrected() {
+        LockGrant grant = plainGrant();
+        keepAlivesSay(List.of(), List.of(recall(Duration.ofMillis(100), "")));
+        force();
+        assertThat(grant.remaining()).isPositive().isLessThan(Duration.ofMillis(100));
+    }
+
+    @Test
+    void noExtensionOutlastsTheGrace() throws Exception {
+        LockGrant grant = plainGrant();
+        force();
+        thread.run(() -> grant.extend(TTL));
+        loop.advance(GRACE);
+        assertForced(grant);
+    }
+
+    @Test
+    void anEarlierMaxHoldStays() {
+        LockGrant grant = soon(lock.acquireAsync(UNCACHED.maxHold(GRACE.dividedBy(2))));
+        force();
+        loop.advance(GRACE.dividedBy(2));
+        assertThat(grant.lost()).isCompletedWithValue(LossReason.MAX_HOLD_REACHED);
+    }
+
+    @Test
+    void theEndIsPushed() {
+        LockGrant grant = plainGrant();
+        cluster.push(
+                session(), new Response.HoldEnded(lastAcquire().number(), 0, EndReason.FORCED));
+        loop.advance(ROUND_TRIP);
+        assertForced(grant);
+    }
+
+    @Test
+    void aMissedEndComesWithTheNextKeepAlive() {
+        LockGrant grant = plainGrant();
+        keepAlivesSay(List.of(lastAcquire().number()), List.of());
+        loop.advance(PERIOD.plus(ROUND_TRIP));
+        assertForced(grant);
+    }
+
+    @Test
+    void anUnusedCachedLockNeedsNoGrace() {
+        cache();
+        force();
+        assertFree("at once");
+        assertThat(log.lines()).isEmpty();
+    }
+
+    @Test
+    void aCachedLockInUseGoesBackWhenItsHolderHadTimeToStop() {
+        cache();
+        LockGrant use = take();
+        force();
+        loop.advance(GRACE.plusMillis(400));
+        assertForced(use);
+        assertThat(isWithClient()).isTrue();
+        loop.advance(Duration.ofMillis(100));
+        assertFree("after half a second");
+        assertThat(registry.get("raftlock.client.losses").tag("reason", "forced").counter().count())
+                .isOne();
+    }
+}

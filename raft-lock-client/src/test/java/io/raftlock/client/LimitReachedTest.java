@@ -1,0 +1,75 @@
+package io.raftlock.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** A client that has reached a limit of the cluster. */
+class LimitReachedTest extends SimulatedClient {
+    private static final String SENTENCE = "billing has reached its limit of 3";
+
+    private void refuse(Class<?> kind) {
+        cluster.answersInstead =
+                request ->
+                        kind.isInstance(request)
+                                ? new Response.Refused(ErrorCode.LIMIT_REACHED, SENTENCE)
+                                : null;
+    }
+
+    private static void assertLimit(Throwable thrown) {
+        assertThat(thrown)
+                .hasMessageContaining(SENTENCE)
+                .isInstanceOfSatisfying(
+                        LockRefusedException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.LIMIT_REACHED));
+    }
+
+    private void assertAcquireRefusedWithin(Duration time) {
+        CompletableFuture<LockGrant> call = client.lock("more").acquireAsync();
+        loop.advance(time);
+        assertLimit(failureOf(call));
+    }
+
+    private void assertCommandRefused() throws InterruptedException {
+        try (Caller thread = new Caller(loop)) {
+            assertThatThrownBy(() -> thread.run(client.latch("l", 1)::countDown))
+                    .cause()
+                    .satisfies(LimitReachedTest::assertLimit);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Request.OpenSession.class, Request.Numbered.class})
+    void callsFailAtOnceWithTheClustersSentence(Class<?> kind) throws InterruptedException {
+        refuse(kind);
+        assertAcquireRefusedWithin(Duration.ofMillis(50));
+        assertCommandRefused();
+        cluster.answersInstead = request -> null;
+        assertThat(grant().isHeld()).isTrue();
+    }
+
+    @Test
+    void aSessionThatCannotAttachKeepsItsLocksAndTriesOn() throws InterruptedException {
+        LockGrant held = grant();
+        refuse(Request.Attach.class);
+        cluster.cutConnections();
+        loop.advance(ROUND_TRIP);
+        assertAcquireRefusedWithin(Duration.ofMillis(500));
+        assertAcquireRefusedWithin(Duration.ZERO);
+        assertCommandRefused();
+        cluster.answersInstead = request -> null;
+        loop.advance(TTL);
+        assertThat(held.isHeld()).isTrue();
+        assertThat(grant(client.lock("more")).isHeld()).isTrue();
+    }
+}
