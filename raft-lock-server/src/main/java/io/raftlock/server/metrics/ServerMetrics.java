@@ -119,6 +119,12 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     private void registerLocks() {
+        state(
+                "raftlock.longest.queue",
+                "Waiters of the most contended lock",
+                log,
+                s -> s.longestQueue());
+        state("raftlock.cached.holds", "Locks that clients have cached", log, s -> s.cachedCount());
         histogram(
                 "raftlock_acquire_seconds",
                 "From the arrival of an acquire to its grant, on the leader",

@@ -111,8 +111,9 @@ function staleness() {
 }
 
 function footer({ cluster, version }) {
-    const user = content.value ? ` · user ${content.value.caller.name}` : '';
-    return `Cluster ${cluster.name} · node ${cluster.node} · version ${version}${user} · updated ${timeOfDay(node.updatedMillis)}`;
+    const release = version === 'unknown' ? '' : ` · version ${version}`;
+  const user = content.value ? ` · user ${content.value.caller.name}` : '';
+    return `Cluster ${cluster.name} · node ${cluster.node}${release}${user} · updated ${timeOfDay(node.updatedMillis)}`;
 }
 
 function refresh() {

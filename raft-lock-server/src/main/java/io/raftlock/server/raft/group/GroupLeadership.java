@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
-import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.GroupMetrics;
 import io.raftlock.server.raft.GroupSettings;
@@ -211,10 +210,8 @@ final class GroupLeadership {
         PeerId successor = voters.get(memberId);
         if (successor == null) {
             return Optional.of(
-                    "found no voter %s, expected one of %s"
-                            .formatted(
-                                    PrintableText.quoted(memberId),
-                                    String.join(", ", voters.keySet())));
+                    "found no voter with that id, expected one of %s"
+                            .formatted(String.join(", ", voters.keySet())));
         }
         if (!LeadershipTransfer.alive(running).contains(successor)) {
             return Optional.of(

@@ -107,7 +107,7 @@ class LeaderFaultsTest {
             assertThat(transfer(group.nodes.get(named), first))
                     .contains(named + " does not lead: try again");
             assertThat(transfer(group.leader(), "n9"))
-                    .contains("found no voter \"n9\", expected one of n1, n2, n3");
+                    .contains("found no voter with that id, expected one of n1, n2, n3");
             assertThat(transfer(group.leader(), first)).isEmpty();
             assertThat(group.leaderId()).isEqualTo(first);
 
