@@ -23,10 +23,12 @@ import io.raftlock.server.log.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -46,6 +48,8 @@ public final class ServerMetrics implements AutoCloseable {
     private final Map<EndReason, Counter> lostHolds = new EnumMap<>(EndReason.class);
     private final Histogram acquires = new Histogram();
     private final Histogram holds = new Histogram();
+    private final Histogram listReads = new Histogram();
+    private final AtomicLong longestListReadNanos = new AtomicLong();
     private final ReplicatedLog log;
 
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
@@ -133,26 +137,23 @@ public final class ServerMetrics implements AutoCloseable {
                 "raftlock_hold_seconds",
                 "From a grant to the end of its hold, on the leader",
                 holds);
-        for (EndReason reason : EndReason.values()) {
+        histogram(
+                "raftlock_list_read_seconds",
+                "How long a list kept entries from being applied",
+                listReads);
+        gauge(
+                "raftlock.list.read.longest.seconds",
+                "The longest read for a list since the start",
+                longestListReadNanos,
+                nanos -> nanos.doubleValue() / 1e9);
+        for (EndReason reason : List.of(EndReason.SESSION_EXPIRED, EndReason.SESSION_CLOSED)) {
+            String help = "Sessions that ended while this node led";
             String label = reason.name().replace("SESSION_", "");
-            if (reason != EndReason.MAX_HOLD_REACHED) {
-                endedSessions.put(
-                        reason,
-                        counter(
-                                "raftlock.sessions.ended",
-                                "Sessions that ended while this node led",
-                                "reason",
-                                label));
-            }
-            if (label.equals(reason.name())) {
-                lostHolds.put(
-                        reason,
-                        counter(
-                                "raftlock.holds.lost",
-                                "Holds taken from living sessions while this node led",
-                                "reason",
-                                label));
-            }
+            endedSessions.put(reason, counter("raftlock.sessions.ended", help, "reason", label));
+        }
+        for (EndReason reason : List.of(EndReason.MAX_HOLD_REACHED, EndReason.FORCED)) {
+            String help = "Holds taken from living sessions while this node led";
+            lostHolds.put(reason, counter("raftlock.holds.lost", help, "reason", reason.name()));
         }
     }
 
@@ -291,6 +292,12 @@ public final class ServerMetrics implements AutoCloseable {
     /** Counts the time from a grant to the end of its hold. For any thread. */
     public void held(long millis) {
         holds.record(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** Counts how long a list of locks, sessions or waits has read the state. For any thread. */
+    public void listRead(long nanos) {
+        listReads.record(nanos);
+        longestListReadNanos.accumulateAndGet(nanos, Math::max);
     }
 
     private static void increment(@Nullable Counter counter) {
