@@ -194,7 +194,7 @@ class MessageCodecPropertyTest {
     @Provide
     Arbitrary<SortedMap<Integer, byte[]>> ignorableFields() {
         Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(300);
-        return Arbitraries.maps(Arbitraries.integers().between(3, 127), values)
+        return Arbitraries.maps(Arbitraries.integers().between(4, 127), values)
                 .ofMaxSize(5)
                 .map(TreeMap::new);
     }

@@ -68,6 +68,11 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     @Override
+    public String exposure() {
+        return Exposure.of(config, log).orElse("");
+    }
+
+    @Override
     public String ownAddress() {
         return config.self().client().toString();
     }

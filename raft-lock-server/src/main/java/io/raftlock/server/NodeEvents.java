@@ -39,6 +39,7 @@ final class NodeEvents implements LogListener {
         this.frontEnd = frontEnd;
         this.metrics = metrics;
         frontEnd.measureAcquires(metrics::acquired);
+        frontEnd.measureLists(metrics::listRead);
     }
 
     @Override
@@ -91,10 +92,9 @@ final class NodeEvents implements LogListener {
         switch (notice.kind()) {
             case SESSION_STARTED -> sessionStarted((Notice.SessionStarted) notice);
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
-            case WAITER_GRANTED -> frontEnd.waiterGranted((Notice.WaiterGranted) notice);
-            case HOLD_ENDED -> frontEnd.holdEnded((Notice.HoldEnded) notice);
-            case HOLD_RECALLED -> frontEnd.holdRecalled((Notice.HoldRecalled) notice);
+            case WAITER_GRANTED, HOLD_ENDED, HOLD_RECALLED -> {}
         }
+        frontEnd.tell(notice);
     }
 
     private void sessionStarted(Notice.SessionStarted started) {
@@ -107,7 +107,7 @@ final class NodeEvents implements LogListener {
 
     private void sessionEnded(Notice.SessionEnded ended) {
         tickThread.execute(() -> ticker.sessionEnded(ended.session()));
-        frontEnd.sessionEnded(ended);
+
         LOG.info("session {} ended: {}", ended.session(), ended.reason());
     }
 

@@ -209,14 +209,10 @@ public final class MemoryNode implements AutoCloseable {
                 Notice.SessionStarted started = (Notice.SessionStarted) notice;
                 ticker.sessionStarted(started.session(), started.ttlMillis(), System.nanoTime());
             }
-            case SESSION_ENDED -> {
-                ticker.sessionEnded(notice.session());
-                frontEnd.sessionEnded((Notice.SessionEnded) notice);
-            }
-            case WAITER_GRANTED -> frontEnd.waiterGranted((Notice.WaiterGranted) notice);
-            case HOLD_ENDED -> frontEnd.holdEnded((Notice.HoldEnded) notice);
-            case HOLD_RECALLED -> frontEnd.holdRecalled((Notice.HoldRecalled) notice);
+            case SESSION_ENDED -> ticker.sessionEnded(notice.session());
+            case WAITER_GRANTED, HOLD_ENDED, HOLD_RECALLED -> {}
         }
+        frontEnd.tell(notice);
     }
 
     private final class Events implements MemoryLog.Listener {

@@ -35,8 +35,19 @@ public final class FrontEnd {
         return new ClientConnection(router, time, refusedBusy);
     }
 
+    /** Tells a client what concerns it. */
+    public void tell(Notice notice) {
+        switch (notice.kind()) {
+            case SESSION_STARTED -> {}
+            case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
+            case WAITER_GRANTED -> waiterGranted((Notice.WaiterGranted) notice);
+            case HOLD_ENDED -> holdEnded((Notice.HoldEnded) notice);
+            case HOLD_RECALLED -> holdRecalled((Notice.HoldRecalled) notice);
+        }
+    }
+
     /** Tells the client that its session has ended. */
-    public void sessionEnded(Notice.SessionEnded ended) {
+    void sessionEnded(Notice.SessionEnded ended) {
         sessions.push(
                 ended.session(),
                 new Response.SessionEnded(ended.session(), ended.reason()),
@@ -46,12 +57,12 @@ public final class FrontEnd {
     }
 
     /** Tells the client that an acquire of its session no longer waits. */
-    public void waiterGranted(Notice.WaiterGranted granted) {
+    private void waiterGranted(Notice.WaiterGranted granted) {
         sessions.push(granted.session(), router.locks().granted(granted), flushes);
     }
 
     /** Tells the client that a hold of its session has ended. */
-    public void holdEnded(Notice.HoldEnded ended) {
+    private void holdEnded(Notice.HoldEnded ended) {
         sessions.push(
                 ended.session(),
                 new Response.HoldEnded(ended.number(), ended.token(), ended.reason()),
@@ -59,7 +70,7 @@ public final class FrontEnd {
     }
 
     /** Tells the client that a hold of its session is wanted back. */
-    public void holdRecalled(Notice.HoldRecalled recalled) {
+    private void holdRecalled(Notice.HoldRecalled recalled) {
         sessions.recall(recalled.session(), answers.recall(recalled.recall(), recalled.reason()));
     }
 
@@ -69,6 +80,11 @@ public final class FrontEnd {
      */
     public void measureAcquires(LongConsumer nanos) {
         router.locks().times().reportTo(nanos);
+    }
+
+    /** Has reported for how long each list reads the state. */
+    public void measureLists(LongConsumer nanos) {
+        router.inspections().reportTo(nanos);
     }
 
     /** Writes what was added since the last call. */

@@ -14,6 +14,7 @@ import io.raftlock.server.session.ClusterClock;
 
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** Answers questions about locks and sessions, on the leader. For use by any thread. */
 final class Inspections {
@@ -23,6 +24,7 @@ final class Inspections {
     private final Permissions permissions;
     private final Administration administration;
     private final Answers answers;
+    private volatile LongConsumer listReadNanos = nanos -> {};
 
     Inspections(
             ReplicatedLog log,
@@ -37,6 +39,10 @@ final class Inspections {
         this.permissions = permissions;
         this.administration = administration;
         this.answers = answers;
+    }
+
+    void reportTo(LongConsumer observer) {
+        listReadNanos = observer;
     }
 
     /** Asks a majority first: a deposed leader that does not know it would name a past holder. */
@@ -75,10 +81,16 @@ final class Inspections {
             }
             user = Permissions.BY_SECRET;
         }
-        return user == null
-                ? new Response.Refused(ErrorCode.DENIED, caller.objection())
-                : response(
-                        new Listing(state, user, term, clock.millis(System.nanoTime())), request);
+        if (user == null) {
+            return new Response.Refused(ErrorCode.DENIED, caller.objection());
+        }
+        long startNanos = System.nanoTime();
+        Response response =
+                response(new Listing(state, user, term, clock.millis(startNanos)), request);
+        if (request instanceof Request.Inspection) {
+            listReadNanos.accept(System.nanoTime() - startNanos);
+        }
+        return response;
     }
 
     private Response response(Listing listing, Request request) {

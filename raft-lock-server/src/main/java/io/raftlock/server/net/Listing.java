@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *
  * @param term in which this node leads
  */
-public record Listing(LockStateMachine state, User user, long term, long clockMillis) {
+record Listing(LockStateMachine state, User user, long term, long clockMillis) {
     /**
      * Holders, and waiters, of each lock in the wait graph. With the longest texts, one lock fits
      * into an answer.
@@ -31,7 +31,7 @@ public record Listing(LockStateMachine state, User user, long term, long clockMi
      * Returns a page of locks. Its cursor names the term, as each node numbers its locks in its own
      * way.
      */
-    public Response locks(Request.ListLocks request) {
+    Response locks(Request.ListLocks request) {
         String start = term + "-";
         long after = position(request.cursor(), start);
         if (after < 0) {

@@ -67,6 +67,10 @@ public final class RequestRouter {
         inspections = new Inspections(log, clock, sessions, permissions, administration, answers);
     }
 
+    Inspections inspections() {
+        return inspections;
+    }
+
     LockRequests locks() {
         return locks;
     }

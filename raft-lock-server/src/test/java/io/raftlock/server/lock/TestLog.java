@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.SessionSecret;
 
@@ -112,5 +113,27 @@ final class TestLog {
 
     boolean isGone(Command.Acquire acquire) {
         return machine.claimState(acquire.session(), acquire.number()) instanceof ClaimState.Gone;
+    }
+
+    static TestLog inFormat(int format) {
+        TestLog log = new TestLog();
+        log.apply(new Command.RaiseFormat(format));
+        return log;
+    }
+
+    Grant hold(String name) {
+        return machine.oldestHold(new LockName(name)).orElseThrow();
+    }
+
+    /** Advances the clock, and ends the holds that are overdue then, as the leader would. */
+    void pass(long millis) {
+        advanceMillis(millis);
+        applyEntry(
+                machine.overdueHolds(clockMillis, LogPosition.MAX_BATCH).toArray(Command[]::new));
+    }
+
+    /** Returns why the command is refused. */
+    ErrorCode refusal(Command command) {
+        return ((Outcome.Refused) apply(command)).code();
     }
 }

@@ -5,6 +5,8 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
+import java.util.List;
+
 /** Makes the commands of one session, each with the next number. */
 final class TestSession {
     private final SessionId id;
@@ -113,5 +115,21 @@ final class TestSession {
 
     Command.CloseSession close() {
         return new Command.CloseSession(id, secret);
+    }
+
+    Command.Acquire cache(String name) {
+        return acquire(
+                true,
+                new LockRequest(new LockName(name), 1, 0, "why").withCaching(true, List.of()));
+    }
+
+    Command.RenewTokens renew(String name, long token) {
+        return new Command.RenewTokens(
+                id, ++lastNumber, answeredUpTo, new LockName(name), 1, token);
+    }
+
+    Command.ExtendHold extend(String name, long token, long holdMillis) {
+        return new Command.ExtendHold(
+                id, ++lastNumber, answeredUpTo, new LockName(name), 1, token, holdMillis);
     }
 }

@@ -6,18 +6,19 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.LockSummary;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.protocol.SessionSummary;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.lock.Access;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.session.ClusterClock;
@@ -67,15 +68,8 @@ class AccessControlTest {
 
     @BeforeEach
     void addUsers() {
-        log.onApplied(
-                applied ->
-                        applied.notices().stream()
-                                .filter(Notice.SessionEnded.class::isInstance)
-                                .forEach(
-                                        ended ->
-                                                frontEnd.sessionEnded(
-                                                        (Notice.SessionEnded) ended)));
-        log.apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
+        log.apply(new Command.RaiseFormat(Snapshot.RECALLS_FORMAT));
         change(new UserChange.Add("ops", Login.hash(OPS.secret())));
         change(new UserChange.Add("billing", Login.hash(BILLING.secret())));
         change(new UserChange.Grant("billing", new Right(Right.Action.ACQUIRE, "orders/")));
@@ -219,5 +213,50 @@ class AccessControlTest {
             assertThat(lines.lines()).hasSize(2 + AuditLog.MAX_LINES);
             assertThat(lines.lines().get(2)).startsWith("denied anyone from ");
         }
+    }
+
+    @Test
+    void listsHaveOnlyWhatTheCallerMayInspect() {
+        TestClient ops = connect(OPS);
+        TestClient billing = connect(BILLING);
+        ops.ask(acquire(open(ops), 1, "stock/7"));
+        billing.ask(acquire(open(billing), 1, "orders/42"));
+        assertThat(((Response.Locks) billing.ask(new Request.ListLocks("", "", "", 9))).locks())
+                .extracting(LockSummary::name)
+                .containsExactly(ORDERS);
+        assertThat(
+                        ((Response.Sessions) billing.ask(new Request.ListSessions("", "", 9)))
+                                .sessions())
+                .extracting(SessionSummary::user)
+                .containsExactly("billing");
+        assertThat(
+                        ((Response.Locks)
+                                        connect(null)
+                                                .ask(
+                                                        new Request.ListLocks(
+                                                                ADMIN_SECRET, "", "", 9)))
+                                .locks())
+                .hasSize(2);
+        assertDenied(
+                connect(null).ask(new Request.ListLocks("guess", "", "", 9)),
+                "not the admin-secret");
+        assertDenied(
+                connect(null).ask(new Request.DescribeWaits("", "")),
+                "the cluster serves only its users: give the client credentials");
+    }
+
+    @Test
+    void freeingALockTakesThatRightAndEndingASessionAnAdministrator() {
+        TestClient billing = connect(BILLING);
+        SessionId session = open(billing);
+        billing.ask(acquire(session, 1, "orders/42"));
+        Request force = new Request.ForceRelease("", ORDERS, 0, 0, "");
+        Request end = new Request.EndSession("", session, "");
+        assertDenied(billing.ask(force), "\"billing\" may not free \"orders/42\"");
+        change(new UserChange.Grant("billing", new Right(Right.Action.FREE, "orders/")));
+        assertThat(billing.ask(force)).isEqualTo(new Response.Done());
+        assertDenied(billing.ask(end), "\"billing\" may not administer the cluster");
+        assertThat(connect(OPS).ask(end)).isEqualTo(new Response.SessionClosed());
+        assertThat(log.read(LockStateMachine::holdCount)).isZero();
     }
 }

@@ -28,6 +28,7 @@ final class FakeLog implements ReplicatedLog {
     private boolean isDelaying;
     private boolean deposed;
     private long index;
+    private long clockMillis;
 
     FakeLog() {
         this(Snapshot.EMPTY);
@@ -50,6 +51,12 @@ final class FakeLog implements ReplicatedLog {
     /** Later proposals get this verdict and are not applied; null to apply again. */
     void answerWith(Verdict verdict) {
         insteadOfApplying = verdict;
+    }
+
+    /** Advances the cluster clock, and ends the holds that are overdue then. */
+    void pass(long millis) {
+        clockMillis += millis;
+        machine.overdueHolds(clockMillis, 100).forEach(this::apply);
     }
 
     void apply(Command command) {
@@ -77,7 +84,7 @@ final class FakeLog implements ReplicatedLog {
             verdict.accept(insteadOfApplying);
             return;
         }
-        Applied effect = machine.apply(++index, new Entry(0, List.of(command)));
+        Applied effect = machine.apply(++index, new Entry(clockMillis, List.of(command)));
         verdict.accept(new Verdict.Done(effect.outcomes().get(0)));
         applied.accept(effect);
     }

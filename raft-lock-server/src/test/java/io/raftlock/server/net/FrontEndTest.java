@@ -14,7 +14,6 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.ClusterClock;
@@ -49,15 +48,7 @@ class FrontEndTest {
 
     @BeforeEach
     void passNoticesOn() {
-        log.onApplied(applied -> applied.notices().forEach(this::passOn));
-    }
-
-    private void passOn(Notice notice) {
-        if (notice instanceof Notice.SessionEnded ended) {
-            frontEnd.sessionEnded(ended);
-        } else if (notice instanceof Notice.WaiterGranted granted) {
-            frontEnd.waiterGranted(granted);
-        }
+        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
     }
 
     @Test
