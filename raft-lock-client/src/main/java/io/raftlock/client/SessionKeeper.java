@@ -50,9 +50,6 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
     /** Nothing new is taken on, though the session is still open. */
     private boolean isDraining;
 
-    /** Why the connected leader does not attach the session for now, or null. */
-    private Response.@Nullable Refused limit;
-
     private Runnable whenClosed = () -> {};
 
     SessionKeeper(
@@ -139,7 +136,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         ClientSession current = liveSession();
         // Also for a call that is refused: the next one may be served then.
         link.connect();
-        if (current.cache().serve(call) || refuseAtLimit(call)) {
+        if (current.cache().serve(call)) {
             return;
         }
         if (outage.isLocal(call)) {
@@ -204,11 +201,8 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     /** Also while the client waits for its holders: their work may end with a command. */
     void command(CommandCall call) {
-        Response.Refused refused = limit;
         if (closed) {
             call.promise().fail(Messages::closed);
-        } else if (refused != null) {
-            call.promise().fail(() -> Messages.refusal(call.name(), refused));
         } else {
             liveSession().command(call);
             link.connect();
@@ -274,7 +268,6 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     @Override
     public void linkDown() {
-        limit = null;
         connection.interrupted();
         ClientSession current = session;
         if (current != null) {
@@ -305,7 +298,6 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     @Override
     public void attached(ClientSession current) {
-        limit = null;
         outage.end();
         if (!current.isLeaseLive(loop.nanoTime())) {
             lost(current, LossReason.LEASE_RAN_OUT);
@@ -327,18 +319,6 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         current.end(LossReason.SESSION_EXPIRED, "", () -> Messages.sessionRefused(refused))
                 .unsent()
                 .forEach(call -> call.fail(() -> Messages.sessionRefused(refused)));
-    }
-
-    /** Fails the calls that the cluster knows nothing of. Holds and places in queues stay. */
-    @Override
-    public void limited(Response.Refused refused) {
-        limit = refused;
-        failWaiting(call -> !call.wasSent() && refuseAtLimit(call));
-    }
-
-    private boolean refuseAtLimit(AcquireCall call) {
-        Response.Refused refused = limit;
-        return refused != null && call.fail(() -> Messages.refusal(call.name(), refused));
     }
 
     @Override
@@ -397,7 +377,6 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         }
         LOG.warn("session {} is lost: {}", current, Messages.of(reason, explanation));
         hasLostSession = true;
-        limit = null;
         session = null;
         stopTimers();
         ClientSession.Leftovers leftovers =

@@ -37,11 +37,6 @@ final class SessionOpener {
         /** The cluster will not open a session for this client. */
         void refused(ClientSession session, Response.Refused refused);
 
-        /**
-         * A limit keeps the connection from the session, which lives on. The opener tries again.
-         */
-        void limited(Response.Refused refused);
-
         /** The session has ended, as the cluster reports. */
         void expired(ClientSession session, Response.Refused refused);
     }
@@ -110,9 +105,6 @@ final class SessionOpener {
 
     private void retryLater(ClientSession session, Response response) {
         if (response instanceof Response.Refused refused) {
-            if (refused.code() == ErrorCode.LIMIT_REACHED) {
-                owner.limited(refused);
-            }
             link.refused(Messages.of(refused));
         } else {
             // A leader that has lost its majority and does not know it yet answers like this.

@@ -121,6 +121,15 @@ class ClientPageTest extends ThreadedClient {
     }
 
     @Test
+    void aCachedLockStaysAfterItsRelease() {
+        AcquireOptions cached = AcquireOptions.defaults().cacheFor(Duration.ofSeconds(5));
+        try (LockGrant grant = client.lock("partitions/7").acquire(cached)) {
+            store(grant.token());
+        }
+        assertThat(isHeld("partitions/7")).isTrue();
+    }
+
+    @Test
     void aDetachedHoldIsTakenUpByItsText() {
         String text = lock.acquire().detach(Duration.ofHours(8)).toText();
         Optional<LockGrant> taken = client.takeUp(DetachedHold.parse(text));

@@ -7,7 +7,6 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,20 +55,5 @@ class LimitReachedTest extends SimulatedClient {
         assertCommandRefused();
         cluster.answersInstead = request -> null;
         assertThat(grant().isHeld()).isTrue();
-    }
-
-    @Test
-    void aSessionThatCannotAttachKeepsItsLocksAndTriesOn() throws InterruptedException {
-        LockGrant held = grant();
-        refuse(Request.Attach.class);
-        cluster.cutConnections();
-        loop.advance(ROUND_TRIP);
-        assertAcquireRefusedWithin(Duration.ofMillis(500));
-        assertAcquireRefusedWithin(Duration.ZERO);
-        assertCommandRefused();
-        cluster.answersInstead = request -> null;
-        loop.advance(TTL);
-        assertThat(held.isHeld()).isTrue();
-        assertThat(grant(client.lock("more")).isHeld()).isTrue();
     }
 }
