@@ -108,11 +108,16 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--folder",
             paramLabel = "FOLDER",
             description = "for data and figures (default: a new one in benchmarks/target/bench)")
-    private Path folder =
-            Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
-                    .resolve(
-                            LocalDateTime.now(ZoneId.systemDefault())
-                                    .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss")));
+    private Path folder = newFolder();
+
+    /** Returns where the data and figures of a run that begins now belong. */
+    static Path newFolder() {
+        return Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
+                .toAbsolutePath()
+                .resolve(
+                        LocalDateTime.now(ZoneId.systemDefault())
+                                .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss")));
+    }
 
     /** Reads a load, or tells what was expected. */
     static final class CellConverter implements ITypeConverter<Cell> {

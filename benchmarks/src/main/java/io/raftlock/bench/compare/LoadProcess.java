@@ -6,9 +6,12 @@ import io.raftlock.bench.load.Meter.Measurement;
 import io.raftlock.testkit.host.Programs;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -43,12 +46,26 @@ final class LoadProcess implements AutoCloseable {
      */
     static LoadProcess start(String name, String heap, Class<?> program, List<String> arguments)
             throws IOException {
+        return start(name, heap, program, arguments, List.of());
+    }
+
+    /**
+     * As the other.
+     *
+     * @param jars whose classes take the place of this program's
+     */
+    static LoadProcess start(
+            String name, String heap, Class<?> program, List<String> arguments, List<Path> jars)
+            throws IOException {
+        List<String> command =
+                new ArrayList<>(
+                        Programs.java(List.of("-Xmx" + heap), program.getName(), arguments));
+        int classPath = command.indexOf("-cp") + 1;
+        jars.forEach(
+                jar -> command.set(classPath, jar + File.pathSeparator + command.get(classPath)));
         return new LoadProcess(
                 name,
-                new ProcessBuilder(
-                                Programs.java(List.of("-Xmx" + heap), program.getName(), arguments))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start());
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
     }
 
     /**

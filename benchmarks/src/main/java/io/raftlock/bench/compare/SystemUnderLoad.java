@@ -40,12 +40,26 @@ final class SystemUnderLoad implements AutoCloseable {
      */
     static SystemUnderLoad start(PeerSystem system, Path folder, Comparison.Settings settings)
             throws IOException {
-        Servers servers = Servers.start(system, folder);
+        return start(system, Servers.start(system, folder), List.of(), settings);
+    }
+
+    /**
+     * Heats servers that were started, and closes them in the end.
+     *
+     * @param clientJars of another build than this one, or none
+     */
+    static SystemUnderLoad start(
+            PeerSystem system, Servers servers, List<Path> clientJars, Comparison.Settings settings)
+            throws IOException {
         SystemUnderLoad started = null;
         try {
             LoadProcess worker =
                     LoadProcess.start(
-                            "the load", "1g", Worker.class, arguments(system, servers, settings));
+                            "the load",
+                            "1g",
+                            Worker.class,
+                            arguments(system, servers, settings),
+                            clientJars);
             started = new SystemUnderLoad(system, settings, servers, worker);
             worker.awaitReady(
                     Worker.FIRST_GRANT_BOUND.plus(settings.heat()).plus(SPARE.multipliedBy(2)));

@@ -62,7 +62,7 @@ public final class Recipes {
 
     static List<Launch> of(PeerSystem system) {
         return switch (system) {
-            case RAFT_LOCK -> three(number -> node(number, List.of(HEAP)));
+            case RAFT_LOCK -> nodes(Distribution.find());
             case REDISSON -> List.of(redis(26_379));
             case REDISSON_FAIR -> List.of(redis(26_380));
             case HAZELCAST ->
@@ -98,8 +98,12 @@ public final class Recipes {
         };
     }
 
+    static List<Launch> nodes(Distribution build) {
+        return three(number -> node(build, number, List.of(HEAP)));
+    }
+
     static List<Launch> largeNodes() {
-        return three(number -> node(number, LARGE));
+        return three(number -> node(Distribution.find(), number, LARGE));
     }
 
     /** Returns the port for the operators of a node of raft-lock. */
@@ -107,10 +111,10 @@ public final class Recipes {
         return 27_500 + number;
     }
 
-    private static Launch node(int number, List<String> options) {
+    private static Launch node(Distribution build, int number, List<String> options) {
         List<String> flags = new ArrayList<>(options);
         flags.addAll(NODE_OPTIONS);
-        List<String> command = Distribution.find().server(flags, Path.of("@config@"));
+        List<String> command = build.server(flags, Path.of("@config@"));
         return new Launch(number, "raft-lock.yaml", command, 27_400 + number);
     }
 

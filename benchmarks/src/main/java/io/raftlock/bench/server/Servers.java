@@ -2,6 +2,7 @@ package io.raftlock.bench.server;
 
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.testkit.cluster.Distribution;
 import io.raftlock.testkit.host.ServerProcess;
 
 import java.io.IOException;
@@ -55,6 +56,11 @@ public final class Servers implements AutoCloseable {
     /** As {@link #start(PeerSystem, Path)}, nodes of raft-lock with room for millions of locks. */
     public static Servers startLarge(Path folder) throws IOException {
         return start(Recipes.largeNodes(), folder, new Site.Loopback());
+    }
+
+    /** As {@link #start(PeerSystem, Path, Site)}, nodes of that build of raft-lock. */
+    public static Servers start(Distribution build, Path folder, Site site) throws IOException {
+        return start(Recipes.nodes(build), folder, site);
     }
 
     private static Servers start(List<Launch> launches, Path folder, Site site) throws IOException {

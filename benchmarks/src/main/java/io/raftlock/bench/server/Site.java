@@ -17,11 +17,15 @@ public sealed interface Site permits Site.Loopback, CableSite {
     /** Mends the cable of a server. */
     void mend(int number);
 
-    /** All on the loopback interface. */
-    record Loopback() implements Site {
+    /** All at one address of the loopback interface. */
+    record Loopback(String host) implements Site {
+        public Loopback() {
+            this("127.0.0.1");
+        }
+
         @Override
         public String address(int number) {
-            return "127.0.0.1";
+            return host;
         }
 
         @Override

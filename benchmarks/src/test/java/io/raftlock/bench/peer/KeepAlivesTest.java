@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.testkit.cluster.ScriptedNode;
@@ -11,6 +12,7 @@ import io.raftlock.testkit.cluster.ScriptedNode;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 class KeepAlivesTest {
@@ -53,33 +55,16 @@ class KeepAlivesTest {
         return new ScriptedNode(
                 request ->
                         Optional.of(
-                                switch (request.kind()) {
-                                    case HELLO ->
-                                            new Response.Welcome(ProtocolLimits.VERSION, "n1");
-                                    case OPEN_SESSION ->
-                                            new Response.SessionOpened(new SessionId(7), 10_000);
-                                    case KEEP_ALIVE -> toKeepAlive;
-                                    case CLOSE_SESSION -> new Response.SessionClosed();
-                                    case ATTACH,
-                                            ACQUIRE,
-                                            CANCEL_ACQUIRE,
-                                            RELEASE,
-                                            STATUS,
-                                            DESCRIBE,
-                                            MEMBERS,
-                                            CHANGE_MEMBERSHIP,
-                                            DESCRIBE_MEMBERSHIP,
-                                            READ_BACKUP,
-                                            ACQUIRE_WITH_OPTIONS,
-                                            EXTEND_HOLD,
-                                            DETACH_HOLD,
-                                            TAKE_UP,
-                                            RESIZE_SEMAPHORE,
-                                            COUNT_DOWN,
-                                            DESCRIBE_LOCK,
-                                            CHANGE_USER,
-                                            LIST_USERS ->
-                                            throw new IllegalArgumentException("not asked here");
-                                }));
+                                Map.of(
+                                                Request.Kind.HELLO,
+                                                new Response.Welcome(ProtocolLimits.VERSION, "n1"),
+                                                Request.Kind.OPEN_SESSION,
+                                                new Response.SessionOpened(
+                                                        new SessionId(7), 10_000),
+                                                Request.Kind.KEEP_ALIVE,
+                                                toKeepAlive,
+                                                Request.Kind.CLOSE_SESSION,
+                                                new Response.SessionClosed())
+                                        .get(request.kind())));
     }
 }

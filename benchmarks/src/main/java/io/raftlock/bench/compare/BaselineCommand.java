@@ -1,0 +1,133 @@
+package io.raftlock.bench.compare;
+
+import io.raftlock.bench.load.Cell;
+import io.raftlock.bench.load.MarkdownTable;
+import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.server.Servers;
+import io.raftlock.bench.server.Site;
+import io.raftlock.testkit.cluster.Distribution;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** The {@code bench-against} command. */
+@Command(
+        name = "bench-against",
+        mixinStandardHelpOptions = true,
+        customSynopsis = "bench-against COMMIT [OPTIONS]",
+        description = {
+            "Compares this build with that of a commit, each with its own nodes and client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and get the same loads in pairs of turns."
+        })
+public final class BaselineCommand implements Callable<Integer> {
+    private static final int CLIENTS = 4;
+    private static final Duration WARM_UP = Duration.ofMillis(200);
+
+    @Option(names = "--node-jar", required = true, hidden = true)
+    private Path nodeJar = Path.of("");
+
+    @Option(names = "--client-jar", required = true, hidden = true)
+    private Path clientJar = Path.of("");
+
+    @Option(
+            names = "--cells",
+            split = ",",
+            paramLabel = "CELL",
+            converter = CellConverter.class,
+            defaultValue = "blocking:1,blocking:16,async:256,hot:16",
+            description = "what load: blocking:N, async:N or hot:N (default: ${DEFAULT-VALUE})")
+    private List<Cell> cells = List.of();
+
+    @CommandLine.Mixin private Turns turns = new Turns(45);
+
+    /** Reads a load that is made by the client of each build, as fast as it can. */
+    static final class CellConverter implements CommandLine.ITypeConverter<Cell> {
+        @Override
+        public Cell convert(String text) {
+            if (!text.matches("(blocking|async|hot):.*")) {
+                throw new CommandLine.TypeConversionException(
+                        "found \"%s\", expected blocking:N, async:N or hot:N".formatted(text));
+            }
+            return new BenchCommand.CellConverter().convert(text);
+        }
+    }
+
+    /** Runs the command and ends the process with its exit code. */
+    public static void main(String[] arguments) {
+        System.exit(Turns.execute(new BaselineCommand(), arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Path folder = BenchCommand.newFolder();
+        MarkdownTable table =
+                new MarkdownTable(
+                        List.of(
+                                "load",
+                                "baseline, cycles/s",
+                                "this build, cycles/s",
+                                "ratio in pairs"));
+        try (SystemUnderLoad baseline =
+                        start(
+                                new Distribution(nodeJar),
+                                List.of(clientJar),
+                                folder.resolve("baseline"),
+                                "127.0.0.1");
+                SystemUnderLoad current =
+                        start(
+                                Distribution.find(),
+                                List.of(),
+                                folder.resolve("current"),
+                                "127.0.0.2")) {
+            for (Cell cell : cells) {
+                table.row(compare(cell, List.of(baseline, current)));
+            }
+        }
+        System.out.printf(
+                "%nMedians of %d pairs; in parentheses, the middle half.%n%n%s",
+                turns.repeats(), table.text());
+        return 0;
+    }
+
+    private SystemUnderLoad start(
+            Distribution build, List<Path> clientJars, Path folder, String host)
+            throws IOException {
+        System.out.println("starting and heating " + build.jar());
+        PeerSystem system = PeerSystem.RAFT_LOCK;
+        return SystemUnderLoad.start(
+                system,
+                Servers.start(build, folder, new Site.Loopback(host)),
+                clientJars,
+                new Comparison.Settings(
+                        List.of(system),
+                        cells,
+                        turns.repeats(),
+                        turns.heat(),
+                        WARM_UP,
+                        turns.measure(),
+                        CLIENTS));
+    }
+
+    /** Each build is first in every other pair. */
+    private List<String> compare(Cell cell, List<SystemUnderLoad> builds) throws IOException {
+        Series baseline = new Series();
+        Series current = new Series();
+        for (int pair = 0; pair < turns.repeats(); pair++) {
+            for (int build : List.of(pair % 2, 1 - pair % 2)) {
+                (build == 0 ? baseline : current)
+                        .add(builds.get(build).measure(cell).cyclesPerSecond());
+            }
+            System.out.printf(
+                    "  %s, %d of %d pairs: %s%n",
+                    cell, pair + 1, turns.repeats(), current.over(baseline).text(2));
+        }
+        return List.of(
+                cell.toString(), baseline.text(0), current.text(0), current.over(baseline).text(2));
+    }
+}
