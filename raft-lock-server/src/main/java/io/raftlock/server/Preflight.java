@@ -28,6 +28,7 @@ public final class Preflight {
         requireFree("raft-address", config.raftAddress());
         requireFree("client-address", config.clientAddress());
         config.adminAddress().ifPresent(address -> requireFree("admin-address", address));
+        config.apiAddress().ifPresent(address -> requireFree("api-address", address));
         requireUsable(config.dataDir());
         config.tls().ifPresent(NodeTls::check);
     }

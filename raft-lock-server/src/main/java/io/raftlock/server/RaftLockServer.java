@@ -2,10 +2,12 @@ package io.raftlock.server;
 
 import io.raftlock.server.admin.AdminListener;
 import io.raftlock.server.admin.AdminPages;
+import io.raftlock.server.api.ApiListener;
 import io.raftlock.server.backup.Backups;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.ConnectedSessions;
@@ -32,7 +34,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -52,9 +53,12 @@ public final class RaftLockServer implements AutoCloseable {
     private final NodeDescription description;
     private final ServerMetrics metrics;
     private final NodePages pages;
+    private final Exposure exposure;
     private final AdminListener admin = new AdminListener();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile @Nullable ActivityRecorder activity;
+    private volatile @Nullable ApiListener api;
 
     private RaftLockServer(ServerConfig config, FatalHandler fatal) {
         this.config = config;
@@ -79,22 +83,20 @@ public final class RaftLockServer implements AutoCloseable {
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
-        Optional<String> exposure = config.exposure();
-        exposure.ifPresent(RaftLockServer::warnOfExposure);
-        pages = new NodePages(config.nodeId(), group, group::diskSpace, metrics, exposure);
+        exposure = new Exposure(config, group);
+        pages =
+                new NodePages(
+                        config.nodeId(),
+                        group,
+                        group::diskSpace,
+                        metrics,
+                        () -> Exposure.of(config, group));
     }
 
     private TransportSecurity security() {
         return tls == null
                 ? TransportSecurity.PLAIN
                 : new TlsTransport(tls.nodePort(), tls.links());
-    }
-
-    private static void warnOfExposure(String exposure) {
-        LOG.warn(
-                "this node {}: whoever reaches it can read and change everything, so set \"tls\""
-                        + " (docs/security.md), or \"insecure: true\" if it is meant",
-                exposure);
     }
 
     /**
@@ -129,6 +131,10 @@ public final class RaftLockServer implements AutoCloseable {
         if (config.adminAddress().isPresent()) {
             openAdmin(config.adminAddress().get());
         }
+        Administrator administrator = new Administrator(config, group, description, backups);
+        if (config.apiAddress().isPresent()) {
+            openApi(config.apiAddress().get(), administrator);
+        }
         LeaderTime time = new LeaderTime(System.nanoTime());
         ClusterClock clock = new ClusterClock();
         ConnectedSessions sessions = new ConnectedSessions(time);
@@ -137,7 +143,7 @@ public final class RaftLockServer implements AutoCloseable {
         FrontEnd frontEnd =
                 new FrontEnd(
                         description,
-                        new Administrator(config, group, description, backups),
+                        administrator,
                         group,
                         clock,
                         time,
@@ -147,6 +153,7 @@ public final class RaftLockServer implements AutoCloseable {
         // Before the log, so that a node that waits for the others to bootstrap can answer for its
         // status.
         listener.open(frontEnd);
+        exposure.warn();
         group.start(
                 new NodeEvents(clock, ticker, tickLoop, frontEnd, metrics),
                 EntryObserver.onClassPath(),
@@ -161,6 +168,13 @@ public final class RaftLockServer implements AutoCloseable {
                 config.clientAddress(),
                 config.raftAddress(),
                 config.dataDir());
+        config.apiAddress()
+                .ifPresent(
+                        address ->
+                                LOG.info(
+                                        "the HTTP API and the console are at {}://{}/",
+                                        tls == null ? "http" : "https",
+                                        address));
     }
 
     private void bindClients() throws NodeStartException {
@@ -180,6 +194,20 @@ public final class RaftLockServer implements AutoCloseable {
                     tls == null ? null : tls.adminPort());
         } catch (IOException failure) {
             throw cannotListen("admin-address", address, failure);
+        }
+    }
+
+    private void openApi(HostPort address, Administrator administrator) throws NodeStartException {
+        activity = metrics.recordActivity(group.metrics());
+        api =
+                new ApiListener(
+                        config,
+                        new NodeForApi(group, description, administrator, activity, listener),
+                        tls);
+        try {
+            api.open(resolved("api-address", address));
+        } catch (IOException failure) {
+            throw cannotListen("api-address", address, failure);
         }
     }
 
@@ -250,6 +278,7 @@ public final class RaftLockServer implements AutoCloseable {
     public void abort() {
         stop(
                 () -> {
+                    closeApi();
                     listener.close();
                     group.halt();
                 });
@@ -267,9 +296,20 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
+    private void closeApi() {
+        if (api != null) {
+            api.close();
+        }
+    }
+
     private void closeWithoutLog() {
+        closeApi();
+        if (activity != null) {
+            activity.close();
+        }
         listener.close();
         admin.close();
+        exposure.close();
         metrics.close();
         tickLoop.close();
         description.close();

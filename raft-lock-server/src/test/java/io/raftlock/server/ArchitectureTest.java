@@ -39,6 +39,7 @@ class ArchitectureTest {
     private static final String TRANSPORT = "io.raftlock.server.raft.transport..";
     private static final String NET = "io.raftlock.server.net..";
     private static final String ADMIN = "io.raftlock.server.admin..";
+    private static final String API = "io.raftlock.server.api..";
     private static final String BACKUP = "io.raftlock.server.backup..";
     private static final String WIRE = "io.raftlock.server.wire..";
     private static final String TLS = "io.raftlock.server.tls..";
@@ -174,7 +175,8 @@ class ArchitectureTest {
                                     resideInAnyPackage("io.raftlock.server..")
                                             .and(
                                                     resideOutsideOfPackages(
-                                                            NET, TRANSPORT, ADMIN, WIRE, TLS))))
+                                                            NET, TRANSPORT, ADMIN, API, WIRE,
+                                                            TLS))))
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..")
@@ -194,6 +196,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theFrontEndsDoNotKnowEachOther =
             serverDependencies(NET, LOCK, LOG, SESSION, NET, WIRE, TLS, METRICS);
+
+    /** It reaches locks by the client protocol alone, so that rights and limits hold for it too. */
+    @ArchTest
+    static final ArchRule theHttpApiDoesNotKnowTheState =
+            serverDependencies(API, API, CONFIG, LOG, WIRE, TLS, METRICS);
+
+    @ArchTest
+    static final ArchRule jsonKnowsNoServer = serverDependencies("io.raftlock.json..", PROTOCOL);
 
     @ArchTest
     static final ArchRule backupsKnowTheStateAndTheDisk =

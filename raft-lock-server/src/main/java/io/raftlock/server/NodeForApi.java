@@ -1,0 +1,50 @@
+package io.raftlock.server;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.api.ApiNode;
+import io.raftlock.server.log.Leadership;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.metrics.Activity;
+import io.raftlock.server.metrics.ActivityRecorder;
+import io.raftlock.server.net.Administration;
+import io.raftlock.server.net.ClientListener;
+import io.raftlock.server.net.NodeFacts;
+
+import java.util.concurrent.CompletableFuture;
+
+/** The parts of a node that its HTTP API uses. */
+record NodeForApi(
+        ReplicatedLog log,
+        NodeFacts facts,
+        Administration administration,
+        ActivityRecorder recorder,
+        ClientListener clients)
+        implements ApiNode {
+    @Override
+    public Leadership leadership() {
+        return log.leadership();
+    }
+
+    @Override
+    public String addressOfOther(String memberId) {
+        return facts.addressOfOther(memberId);
+    }
+
+    @Override
+    public CompletableFuture<Response.Membership> membership() {
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        administration.handle(new Request.DescribeMembership(), answer::complete);
+        return answer.thenApply(Response.Membership.class::cast);
+    }
+
+    @Override
+    public Activity activity(long afterMillis) {
+        return recorder.after(afterMillis);
+    }
+
+    @Override
+    public ClientPort clientPort() {
+        return clients::adopt;
+    }
+}

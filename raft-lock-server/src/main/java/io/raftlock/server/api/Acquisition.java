@@ -1,0 +1,167 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * One attempt at an acquire: asks, waits, and settles the outcome. Owned by the API's thread.
+ *
+ * <p>A retry can be under way at another node, and a cancel also ends a hold. So an attempt that
+ * gives up must not cancel what another has reported as granted. Both outcomes therefore claim the
+ * request's spare number, which the cluster carries out once: giving up with a cancel of the
+ * acquire, accepting with a cancel of nothing. A keep-alive then tells which came first.
+ */
+final class Acquisition {
+    private static final long NO_ACQUIRE = 0;
+    private static final long MIN_POLL_MILLIS = 100;
+    private static final long MAX_POLL_MILLIS = 1_000;
+
+    private final Gateway gateway;
+    private final Call call;
+    private final SessionKey session;
+    private final RequestNumber number;
+    private final LockRequest lock;
+
+    /** Completes when the wait is over: with true if the lock was granted. */
+    private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
+
+    Acquisition(
+            Gateway gateway,
+            Call call,
+            SessionKey session,
+            RequestNumber number,
+            LockRequest lock) {
+        this.gateway = gateway;
+        this.call = call;
+        this.session = session;
+        this.number = number;
+        this.lock = lock;
+    }
+
+    CompletableFuture<ObjectNode> run(long waitMillis) {
+        gateway.watch(session, this::pushed, waited);
+        Future<?> limit = gateway.schedule(() -> waited.complete(false), waitMillis);
+        call.abandoned().thenRun(() -> waited.complete(false));
+        return ask(new Request.Acquire(
+                        session.id(), number.value(), number.answeredUpTo(), waitMillis > 0, lock))
+                .exceptionally(
+                        failure -> {
+                            ApiError error = ApiError.of(failure);
+                            throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
+                        })
+                .thenCompose(this::conclude)
+                .whenComplete(
+                        (grant, failure) -> {
+                            limit.cancel(false);
+                            waited.complete(false);
+                        });
+    }
+
+    private CompletableFuture<ObjectNode> conclude(Response first) {
+        CompletableFuture<Boolean> isGranted = CompletableFuture.completedFuture(true);
+        if (first instanceof Response.Queued) {
+            isGranted = waited;
+            pollLater();
+        }
+        return isGranted
+                .thenCompose(this::settle)
+                .thenCompose(settled -> keepAlive())
+                .exceptionally(
+                        failure -> {
+                            throw ApiError.of(failure).afterEffect();
+                        })
+                .thenApply(this::outcome);
+    }
+
+    private void pushed(Response push) {
+        if (push instanceof Response.Granted granted
+                && granted.grant().number() == number.value()) {
+            waited.complete(true);
+        } else if (push instanceof Response.SessionEnded) {
+            waited.complete(false);
+        }
+    }
+
+    /**
+     * Pushes go to the node that attached last. Polls make up for that, and keep the session alive.
+     */
+    private void pollLater() {
+        gateway.schedule(
+                this::poll,
+                Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, session.ttlMillis() / 4)));
+    }
+
+    private void poll() {
+        if (waited.isDone()) {
+            return;
+        }
+        keepAlive()
+                .whenComplete(
+                        (alive, failure) -> {
+                            if (failure != null) {
+                                waited.completeExceptionally(failure);
+                            } else if (!alive.grants().isEmpty()) {
+                                waited.complete(true);
+                            } else if (alive.gone().contains(number.value())) {
+                                waited.complete(false);
+                            } else {
+                                pollLater();
+                            }
+                        });
+    }
+
+    private CompletableFuture<Response> settle(boolean isGranted) {
+        return ask(new Request.CancelAcquire(
+                        session.id(),
+                        number.spare(),
+                        number.answeredUpTo(),
+                        isGranted ? NO_ACQUIRE : number.value()))
+                .exceptionally(
+                        failure -> {
+                            ApiError error = ApiError.of(failure);
+                            if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
+                                throw error;
+                            }
+                            // The session has gone on too far: no attempt can cancel any more.
+                            return new Response.Done();
+                        });
+    }
+
+    private ObjectNode outcome(Response.KeptAlive alive) {
+        if (alive.gone().contains(number.value())) {
+            throw notHeld();
+        }
+        return alive.grants().stream()
+                .findFirst()
+                .flatMap(grant -> new HoldKey(number.value(), grant.token(), lock.name()).in(alive))
+                .orElseThrow(
+                        () ->
+                                new ApiError(
+                                        ApiError.Code.OUTCOME_UNKNOWN,
+                                        "the acquire still waits, as its session has gone on by %d request ids: end it with /v1/cancel"
+                                                .formatted(RequestNumber.WINDOW)));
+    }
+
+    private ApiError notHeld() {
+        return new ApiError(
+                ErrorCode.NOT_AVAILABLE,
+                "\"%s\" was not granted in time, or this acquire has ended: try again with a new requestId"
+                        .formatted(lock.name()));
+    }
+
+    private CompletableFuture<Response> ask(Request request) {
+        return gateway.ask(call.caller(), session, request);
+    }
+
+    private CompletableFuture<Response.KeptAlive> keepAlive() {
+        return gateway.keepAlive(call.caller(), session, List.of(number.value()));
+    }
+}

@@ -1,0 +1,127 @@
+package io.raftlock.server.api;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.TooLongHttpContentException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Serves the requests of one HTTP connection, one at a time. Owned by the API's thread. */
+final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+    /** To read an answer and send the next request, however slowly the bytes trickle. */
+    static final long IDLE_SECONDS = 30;
+
+    private final Routes routes;
+    private final Connections connections;
+    private @Nullable Future<?> idleTimer;
+
+    /** Set from the arrival of a request until its answer is written. */
+    private @Nullable CompletableFuture<Boolean> abandoned;
+
+    private boolean isLast;
+    private boolean lacksTls;
+
+    ApiConnection(Routes routes, Connections connections) {
+        this.routes = routes;
+        this.connections = connections;
+    }
+
+    /** The caller speaks without TLS to a port that demands it. */
+    void refusePlain() {
+        lacksTls = true;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        awaitCaller(ctx);
+        ctx.channel()
+                .closeFuture()
+                .addListener(
+                        closed -> {
+                            stopIdleTimer();
+                            if (abandoned != null) {
+                                abandoned.complete(true);
+                            }
+                        });
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+        if (abandoned != null || isLast) {
+            // Pipelining. Callers send again what is unanswered when the connection closes.
+            isLast = true;
+            ctx.channel().config().setAutoRead(false);
+            return;
+        }
+        stopIdleTimer();
+        connections.busy(ctx.channel());
+        CompletableFuture<Boolean> hangUp = new CompletableFuture<>();
+        abandoned = hangUp;
+        isLast = !HttpUtil.isKeepAlive(request) || !request.protocolVersion().isKeepAliveDefault();
+        ApiError objection = objectionTo(request);
+        if (objection == null) {
+            routes.answer(ctx.channel(), request, hangUp)
+                    .thenAccept(response -> send(ctx, response));
+        } else {
+            // Closing amid a long body would reset the connection before the caller has read why.
+            isLast = !objection.is(ApiError.Code.TOO_LARGE);
+            send(ctx, Replies.error(objection));
+        }
+    }
+
+    private @Nullable ApiError objectionTo(FullHttpRequest request) {
+        if (lacksTls) {
+            return new ApiError(
+                    ApiError.Code.HTTPS_REQUIRED,
+                    "this port takes HTTPS alone: begin the address with https://");
+        }
+        if (request.decoderResult().isSuccess()) {
+            return null;
+        }
+        return request.decoderResult().cause() instanceof TooLongHttpContentException
+                ? new ApiError(
+                        ApiError.Code.TOO_LARGE,
+                        "a body may have at most %d bytes".formatted(BoundedBody.MAX_BYTES))
+                : ApiError.malformed(
+                        "expected HTTP/1.1 with at most 4 KiB of request line and 8 KiB of headers");
+    }
+
+    private void send(ChannelHandlerContext ctx, FullHttpResponse response) {
+        if (!ctx.channel().isOpen()) {
+            return;
+        }
+        awaitCaller(ctx);
+        HttpUtil.setKeepAlive(response, !isLast);
+        ctx.writeAndFlush(response)
+                .addListener(
+                        written -> {
+                            abandoned = null;
+                            if (isLast || !written.isSuccess()) {
+                                ctx.close();
+                            }
+                        });
+    }
+
+    private void awaitCaller(ChannelHandlerContext ctx) {
+        connections.idle(ctx.channel());
+        idleTimer = ctx.executor().schedule(() -> ctx.close(), IDLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void stopIdleTimer() {
+        if (idleTimer != null) {
+            idleTimer.cancel(false);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close();
+    }
+}

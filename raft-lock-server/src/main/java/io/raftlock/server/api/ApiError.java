@@ -1,0 +1,119 @@
+package io.raftlock.server.api;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Response;
+
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.CompletionException;
+
+/** The answer to a request that was refused, or whose outcome is unknown. */
+final class ApiError extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** What the API itself can object to. The cluster's refusals have an {@link ErrorCode}. */
+    enum Code {
+        HTTPS_REQUIRED(400),
+        UNAUTHENTICATED(401),
+        FOREIGN_ORIGIN(403),
+        UNKNOWN_HOST(403),
+        NOT_FOUND(404),
+        WRONG_METHOD(405),
+        TOO_LARGE(413),
+        NOT_JSON(415),
+        NOT_LEADER(421),
+        INTERNAL(500),
+        NO_LEADER(503),
+        OUTCOME_UNKNOWN(504);
+
+        private final int status;
+
+        Code(int status) {
+            this.status = status;
+        }
+    }
+
+    private final int status;
+    private final Enum<?> code;
+
+    ApiError(Code code, String message) {
+        this(code.status, code, message);
+    }
+
+    ApiError(ErrorCode code, String message) {
+        this(status(code), code, message);
+    }
+
+    private ApiError(int status, Enum<?> code, String message) {
+        super(message, null, false, false);
+        this.status = status;
+        this.code = code;
+    }
+
+    static ApiError malformed(String message) {
+        return new ApiError(ErrorCode.MALFORMED, message);
+    }
+
+    static ApiError of(Response.Refused refused) {
+        return new ApiError(
+                refused.code(),
+                refused.code() == ErrorCode.ALREADY_COMPLETED
+                        ? "the requestId is %d or more below the highest of the session, so its answer is forgotten: count up"
+                                .formatted(RequestNumber.WINDOW)
+                        : refused.message());
+    }
+
+    /**
+     * Returns what a future has failed with. Anything but an error of the API is a bug, and logged.
+     */
+    static ApiError of(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof ApiError error) {
+            return error;
+        }
+        LoggerFactory.getLogger(ApiError.class).error("a request to the HTTP API failed", failure);
+        return new ApiError(Code.INTERNAL, "the node failed to serve the request: see its log");
+    }
+
+    private static int status(ErrorCode code) {
+        return switch (code) {
+            case MALFORMED, INVALID_NAME, INVALID_TTL -> 400;
+            case DENIED -> 403;
+            case NOT_AVAILABLE,
+                    ALREADY_HELD,
+                    NOT_HOLDER,
+                    CANCELLED,
+                    ALREADY_COMPLETED,
+                    WRONG_KIND,
+                    DEADLOCK,
+                    UPGRADE_NOT_ALLOWED,
+                    CHANGE_REFUSED ->
+                    409;
+            case SESSION_EXPIRED -> 410;
+            case QUEUE_FULL, TOO_MANY_REQUESTS, TOO_MANY_SESSIONS, LIMIT_REACHED -> 429;
+            case BUSY, UNSUPPORTED_VERSION -> 503;
+        };
+    }
+
+    /** Returns what to answer if an earlier step of the request may have taken effect. */
+    ApiError afterEffect() {
+        return is(ErrorCode.SESSION_EXPIRED) || is(Code.OUTCOME_UNKNOWN)
+                ? this
+                : new ApiError(
+                        Code.OUTCOME_UNKNOWN,
+                        "the request may have taken effect: repeat it unchanged (%s)"
+                                .formatted(getMessage()));
+    }
+
+    boolean is(Enum<?> other) {
+        return code == other;
+    }
+
+    int status() {
+        return status;
+    }
+
+    String code() {
+        return code.name();
+    }
+}

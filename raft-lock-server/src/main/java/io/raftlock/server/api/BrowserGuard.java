@@ -1,0 +1,83 @@
+package io.raftlock.server.api;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.NetUtil;
+import io.raftlock.server.config.ServerConfig;
+
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps pages of other sites from using the API through the browser of somebody who can reach it.
+ */
+final class BrowserGuard {
+    private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]+]|[^:]+)(?::[0-9]{1,5})?");
+
+    private final Set<String> hosts = new HashSet<>();
+
+    BrowserGuard(ServerConfig config) {
+        hosts.add("localhost");
+        hosts.addAll(config.apiHosts());
+        config.apiAddress().ifPresent(address -> hosts.add(address.host()));
+        for (ServerConfig.Member member : config.members()) {
+            hosts.add(member.client().host());
+            hosts.add(member.raft().host());
+        }
+    }
+
+    /**
+     * Refuses DNS rebinding, in which a site points its own name at this node. With TLS there is no
+     * need: the node has no certificate for that name.
+     */
+    void requireOwnHost(HttpHeaders headers) {
+        Matcher authority = AUTHORITY.matcher(headers.get(HttpHeaderNames.HOST, ""));
+        if (!authority.matches()) {
+            throw ApiError.malformed(
+                    "the request needs a Host header with a host and an optional port");
+        }
+        String host = authority.group(1).toLowerCase(Locale.ROOT);
+        if (!hosts.contains(host)
+                && !NetUtil.isValidIpV4Address(host)
+                && !NetUtil.isValidIpV6Address(host)) {
+            throw new ApiError(
+                    ApiError.Code.UNKNOWN_HOST,
+                    "this node does not go by the name \"%s\": add it to api-hosts, or use an IP address or TLS"
+                            .formatted(host));
+        }
+    }
+
+    /**
+     * Refuses requests that another site has caused. Either scheme passes, as a proxy may end TLS.
+     */
+    static void requireOwnOrigin(HttpHeaders headers) {
+        String host = headers.get(HttpHeaderNames.HOST, "");
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        String site = headers.get("sec-fetch-site", "none");
+        boolean isOwn =
+                origin == null
+                        || origin.equalsIgnoreCase("http://" + host)
+                        || origin.equalsIgnoreCase("https://" + host);
+        if (!isOwn || !(site.equals("none") || site.equals("same-origin"))) {
+            throw new ApiError(
+                    ApiError.Code.FOREIGN_ORIGIN,
+                    "pages of other sites may not use this API: call it from a server");
+        }
+    }
+
+    /**
+     * Refuses forms. A browser sends JSON to another site only after a preflight, which is never
+     * granted.
+     */
+    static void requireJson(HttpHeaders headers) {
+        String type = headers.get(HttpHeaderNames.CONTENT_TYPE, "").split(";", 2)[0].strip();
+        if (!type.equalsIgnoreCase(Replies.JSON)) {
+            throw new ApiError(
+                    ApiError.Code.NOT_JSON,
+                    "expected the header Content-Type: application/json, which curl sends with --json");
+        }
+    }
+}

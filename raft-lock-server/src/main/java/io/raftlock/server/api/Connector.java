@@ -1,0 +1,97 @@
+package io.raftlock.server.api;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalServerChannel;
+import io.raftlock.server.config.HostPort;
+import io.raftlock.server.tls.TlsLinks;
+import io.raftlock.server.wire.Sockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Opens links to the leader. They never show the node's certificate: a caller has only its own
+ * rights. Owned by the API's thread.
+ */
+final class Connector {
+    private static final int CONNECT_MILLIS = 1_000;
+
+    private final EventLoop loop;
+    private final ApiNode node;
+    private final @Nullable TlsLinks tls;
+    private final Bootstrap sockets;
+    private final LocalAddress ownPort = new LocalAddress("raft-lock-" + UUID.randomUUID());
+
+    /** For whom each link within the process is, by its address. */
+    private final Map<SocketAddress, HttpCaller> callers = new HashMap<>();
+
+    private long count;
+
+    Connector(EventLoop loop, ApiNode node, @Nullable TlsLinks tls) {
+        this.loop = loop;
+        this.node = node;
+        this.tls = tls;
+        sockets =
+                Sockets.client()
+                        .group(loop)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+    }
+
+    /** Prepares links to this node. For the thread that starts it. */
+    void open() {
+        new ServerBootstrap()
+                .group(loop)
+                .channel(LocalServerChannel.class)
+                .childHandler(new Initializer(this::serve))
+                .bind(ownPort)
+                .syncUninterruptibly();
+    }
+
+    private void serve(Channel channel) {
+        HttpCaller caller = callers.get(channel.remoteAddress());
+        if (caller == null) {
+            channel.close();
+        } else {
+            node.clientPort().serve(channel, caller.host() + " (HTTP)", caller.certificateName());
+        }
+    }
+
+    Link toThisNode(HttpCaller caller) {
+        count++;
+        LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);
+        callers.put(from, caller);
+        Link link = new Link(loop, caller.login());
+        link.closed().thenRun(() -> callers.remove(from));
+        link.open(
+                new Bootstrap()
+                        .group(loop)
+                        .channel(LocalChannel.class)
+                        .handler(new Initializer(link::addTo))
+                        .connect(ownPort, from));
+        return link;
+    }
+
+    Link to(HostPort leader, HttpCaller caller) {
+        Link link = new Link(loop, caller.login());
+        Initializer handlers =
+                new Initializer(
+                        channel -> {
+                            if (tls != null) {
+                                tls.secure(channel.pipeline(), leader.host(), leader.port());
+                            }
+                            link.addTo(channel);
+                        });
+        link.open(sockets.clone().handler(handlers).connect(leader.unresolved()));
+        return link;
+    }
+}

@@ -1,0 +1,208 @@
+package io.raftlock.server.api;
+
+import io.netty.channel.EventLoop;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionSecret;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Asks the leader in a caller's name, and asks again while leaders change: all requests must be
+ * safe to repeat. Futures complete with the answer of a request that was done, and fail with an
+ * {@link ApiError} otherwise. Owned by the API's thread.
+ */
+final class Gateway {
+    /** For how long new attempts are made. An election takes about a second. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long RETRY_MILLIS = 100;
+
+    private final EventLoop loop;
+    private final Links links;
+    private final Map<SessionSecret, Set<Consumer<Response>>> watchers = new HashMap<>();
+
+    Gateway(EventLoop loop, Links links) {
+        this.loop = loop;
+        this.links = links;
+    }
+
+    /** Asks for what needs no session. */
+    CompletableFuture<Response> ask(HttpCaller caller, Request request) {
+        SessionSecret secret = null;
+        if (request instanceof Request.OpenSession open) {
+            secret = open.secret();
+        } else if (request instanceof Request.CloseSession close) {
+            secret = close.secret();
+        }
+        return new Exchange(caller, secret, null, request).start();
+    }
+
+    CompletableFuture<Response> ask(HttpCaller caller, SessionKey session, Request request) {
+        return new Exchange(caller, session.secret(), session, request).start();
+    }
+
+    /** Keeps the session alive, and asks what has become of its acquires with these numbers. */
+    CompletableFuture<Response.KeptAlive> keepAlive(
+            HttpCaller caller, SessionKey session, List<Long> numbers) {
+        return ask(caller, session, new Request.KeepAlive(session.id(), numbers))
+                .thenApply(Response.KeptAlive.class::cast);
+    }
+
+    /** Passes on those pushes of the session that reach this node, until the future completes. */
+    void watch(SessionKey session, Consumer<Response> watcher, CompletableFuture<?> until) {
+        Set<Consumer<Response>> all =
+                watchers.computeIfAbsent(session.secret(), none -> new HashSet<>());
+        all.add(watcher);
+        until.whenComplete(
+                (result, failure) -> {
+                    all.remove(watcher);
+                    if (all.isEmpty()) {
+                        watchers.remove(session.secret());
+                    }
+                });
+    }
+
+    private Consumer<Response> toWatchers(SessionSecret session) {
+        return push ->
+                List.copyOf(watchers.getOrDefault(session, Set.of()))
+                        .forEach(each -> each.accept(push));
+    }
+
+    Future<?> schedule(Runnable task, long delayMillis) {
+        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** The attempts at one request. */
+    private final class Exchange {
+        private final HttpCaller caller;
+        private final @Nullable SessionSecret secret;
+        private final @Nullable SessionKey session;
+        private final Request request;
+        private final long beganNanos = System.nanoTime();
+        private final CompletableFuture<Response> result = new CompletableFuture<>();
+        private boolean mayBeDone;
+
+        Exchange(
+                HttpCaller caller,
+                @Nullable SessionSecret secret,
+                @Nullable SessionKey session,
+                Request request) {
+            this.caller = caller;
+            this.secret = secret;
+            this.session = session;
+            this.request = request;
+        }
+
+        CompletableFuture<Response> start() {
+            attempt();
+            return result;
+        }
+
+        private void attempt() {
+            if (loop.isShuttingDown()) {
+                return;
+            }
+            try {
+                Link link = links.get(caller, secret);
+                link.welcome().thenAccept(answer -> welcomed(link, answer));
+            } catch (RuntimeException failure) {
+                failed(ApiError.of(failure));
+            }
+        }
+
+        private void welcomed(Link link, Response answer) {
+            if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
+                link.close();
+                failed(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
+            } else if (!(answer instanceof Response.Welcome)) {
+                unusable(link, answer);
+            } else if (session == null) {
+                send(link);
+            } else {
+                link.onPush(toWatchers(session.secret()));
+                link.attach(session)
+                        .thenAccept(
+                                attached -> {
+                                    if (attached instanceof Response.Attached) {
+                                        send(link);
+                                    } else {
+                                        unusable(link, attached);
+                                    }
+                                });
+            }
+        }
+
+        private void unusable(Link link, Response answer) {
+            link.close();
+            failed(
+                    answer instanceof Response.Refused refused
+                            ? ApiError.of(refused)
+                            : Links.noLeader());
+        }
+
+        private void send(Link link) {
+            link.ask(request)
+                    .thenAccept(
+                            answer -> {
+                                if (secret != null && hasNoSession(answer) && link.isIdle()) {
+                                    // It would count against the caller's quota of connections.
+                                    link.close();
+                                }
+                                answered(answer);
+                            });
+        }
+
+        private boolean hasNoSession(Response answer) {
+            return answer instanceof Response.SessionClosed
+                    || (answer instanceof Response.Refused refused
+                            && (session == null || refused.code() == ErrorCode.SESSION_EXPIRED));
+        }
+
+        private void answered(Response answer) {
+            if (answer instanceof Response.Refused refused) {
+                refused(refused);
+            } else if (answer instanceof Response.NotLeader) {
+                failed(Links.noLeader());
+            } else if (answer instanceof Response.Unknown) {
+                mayBeDone = !(request instanceof Request.Inspection);
+                failed(Links.noLeader());
+            } else {
+                result.complete(answer);
+            }
+        }
+
+        private void refused(Response.Refused refused) {
+            if (refused.code() == ErrorCode.BUSY
+                    || refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
+                failed(ApiError.of(refused));
+            } else if (refused.code() == ErrorCode.DENIED && !caller.isUser()) {
+                result.completeExceptionally(
+                        new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
+            } else {
+                result.completeExceptionally(ApiError.of(refused));
+            }
+        }
+
+        /** The attempt says nothing about earlier ones. */
+        private void failed(ApiError error) {
+            boolean mayPass = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
+            if (mayPass && System.nanoTime() - beganNanos < PATIENCE_NANOS) {
+                schedule(this::attempt, RETRY_MILLIS);
+            } else {
+                result.completeExceptionally(mayBeDone ? error.afterEffect() : error);
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.json.LockJson;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Response;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * Names a hold within its session. The caller keeps it, so that no node has to.
+ *
+ * @param number of the acquire, which is the number of the owner too
+ */
+record HoldKey(long number, long token, LockName name) {
+    static HoldKey parse(String text) {
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+            long number = bytes.getLong();
+            long token = bytes.getLong();
+            return new HoldKey(
+                    number, token, new LockName(StandardCharsets.UTF_8.decode(bytes).toString()));
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            throw ApiError.malformed(
+                    "a hold is not valid: expected the field \"hold\" from /v1/acquire");
+        }
+    }
+
+    String text() {
+        byte[] lock = name.value().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + lock.length);
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(bytes.putLong(number).putLong(token).put(lock).array());
+    }
+
+    /** Returns the hold as the keep-alive has confirmed it; empty if it has ended. */
+    Optional<ObjectNode> in(Response.KeptAlive alive) {
+        return alive.grants().stream()
+                .filter(grant -> grant.number() == number && grant.token() == token)
+                .findFirst()
+                .map(grant -> json(grant, alive));
+    }
+
+    private ObjectNode json(Response.Grant grant, Response.KeptAlive alive) {
+        Optional<Response.Recall> recall =
+                alive.recalled().stream().filter(each -> each.number() == number).findFirst();
+        Long leftMillis = LockJson.leftMillis(grant.deadlineMillis(), alive.clockMillis());
+        if (recall.isPresent() && (leftMillis == null || recall.get().graceMillis() < leftMillis)) {
+            leftMillis = recall.get().graceMillis();
+        }
+        return Replies.object()
+                .put("hold", text())
+                .put("name", name.value())
+                .put("token", Long.toString(token))
+                .put("leftMillis", leftMillis)
+                .put("recalled", recall.isPresent());
+    }
+}

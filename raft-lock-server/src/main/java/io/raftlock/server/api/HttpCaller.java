@@ -1,0 +1,71 @@
+package io.raftlock.server.api;
+
+import io.raftlock.protocol.ExactText;
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.ProtocolLimits;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
+/**
+ * Who makes a request. Nothing is checked here: the leader does that.
+ *
+ * @param host the IP address from which the request came
+ * @param certificateName common name in the certificate that was shown, or empty
+ * @param login of a user, or null
+ * @param adminSecret or empty
+ */
+record HttpCaller(String host, String certificateName, @Nullable Login login, String adminSecret) {
+    /**
+     * Reads the credentials.
+     *
+     * @param authorization the header, or null
+     */
+    static HttpCaller of(String host, String certificateName, @Nullable String authorization) {
+        if (authorization == null) {
+            return new HttpCaller(host, certificateName, null, "");
+        }
+        String[] parts = authorization.split(" +", 2);
+        if (parts.length < 2 || parts[1].length() > ProtocolLimits.MAX_METADATA_BYTES) {
+            throw unreadable();
+        }
+        try {
+            if (parts[0].equalsIgnoreCase("Bearer")) {
+                return new HttpCaller(
+                        host,
+                        "",
+                        null,
+                        ExactText.decode(parts[1].getBytes(StandardCharsets.ISO_8859_1)));
+            }
+            String pair = ExactText.decode(Base64.getDecoder().decode(parts[1]));
+            // A name may contain a colon, a secret never does.
+            int colon = pair.lastIndexOf(':');
+            if (!parts[0].equalsIgnoreCase("Basic") || colon < 1) {
+                throw unreadable();
+            }
+            return new HttpCaller(
+                    host, "", new Login(pair.substring(0, colon), pair.substring(colon + 1)), "");
+        } catch (CharacterCodingException | IllegalArgumentException malformed) {
+            throw unreadable();
+        }
+    }
+
+    private static ApiError unreadable() {
+        return new ApiError(
+                ApiError.Code.UNAUTHENTICATED,
+                "cannot read the Authorization header: expected Basic with the name and secret of a user, or Bearer with the admin secret");
+    }
+
+    boolean isUser() {
+        return login != null || !certificateName.isEmpty();
+    }
+
+    /** Keeps the secrets out of logs. */
+    @Override
+    public String toString() {
+        return host;
+    }
+}

@@ -1,0 +1,20 @@
+package io.raftlock.server.api;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+
+import java.util.function.Consumer;
+
+/** Sets up each new channel with a function. */
+final class Initializer extends ChannelInitializer<Channel> {
+    private final Consumer<Channel> setUp;
+
+    Initializer(Consumer<Channel> setUp) {
+        this.setUp = setUp;
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+        setUp.accept(channel);
+    }
+}

@@ -1,0 +1,89 @@
+package io.raftlock.server.api;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.config.HostPort;
+import io.raftlock.server.log.Leadership;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The open links to the leader. Only a cache: any of them can be closed at any time. Owned by the
+ * API's thread.
+ */
+final class Links {
+    /** Requests share a link only if they show the same credentials and secret. */
+    private record Key(HttpCaller caller, @Nullable SessionSecret session) {}
+
+    private final ApiNode node;
+    private final Connector connector;
+    private final int most;
+
+    /** The one that was used longest ago comes first. */
+    private final Map<Key, Link> links = new LinkedHashMap<>(16, 0.75f, true);
+
+    private String leaderId = "";
+
+    Links(ApiNode node, Connector connector, int most) {
+        this.node = node;
+        this.connector = connector;
+        this.most = most;
+    }
+
+    /**
+     * Returns a link to the leader, which may still be connecting.
+     *
+     * @throws ApiError if there can be none now
+     */
+    Link get(HttpCaller caller, @Nullable SessionSecret session) {
+        Leadership leadership = node.leadership();
+        if (!leadership.leaderId().equals(leaderId)) {
+            leaderId = leadership.leaderId();
+            List.copyOf(links.values()).forEach(Link::close);
+        }
+        Key key = new Key(caller, session);
+        Link known = links.get(key);
+        if (known != null) {
+            return known;
+        }
+        if (links.size() >= most) {
+            links.values().stream()
+                    .filter(Link::isIdle)
+                    .findFirst()
+                    .orElseThrow(
+                            () ->
+                                    new ApiError(
+                                            ErrorCode.BUSY,
+                                            "this node serves too many HTTP requests at once: try again, or at another node"))
+                    .close();
+        }
+        Link link = leadership.leading() ? connector.toThisNode(caller) : toOtherNode(caller);
+        links.put(key, link);
+        link.closed().thenRun(() -> links.remove(key, link));
+        return link;
+    }
+
+    private Link toOtherNode(HttpCaller caller) {
+        String address = node.addressOfOther(leaderId);
+        if (address.isEmpty()) {
+            throw noLeader();
+        }
+        if (!caller.certificateName().isEmpty()) {
+            throw new ApiError(
+                    ApiError.Code.NOT_LEADER,
+                    "a client certificate cannot be passed on: ask %s, which leads, or use a name and secret"
+                            .formatted(leaderId));
+        }
+        return connector.to(HostPort.parse(address), caller);
+    }
+
+    static ApiError noLeader() {
+        return new ApiError(
+                ApiError.Code.NO_LEADER,
+                "this node reaches no leader: try again, or at another node");
+    }
+}

@@ -1,0 +1,174 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/** Acquires, extends and releases locks. Owned by the API's thread. */
+final class LockEndpoints {
+    /** A wait keeps its session alive, also that of a caller who has vanished without a trace. */
+    private static final long MAX_WAIT_MILLIS = 60_000;
+
+    private static final Pattern MODE = Pattern.compile("mutex|read|write|semaphore");
+
+    private final Gateway gateway;
+    private final int maxWaiting;
+    private int waiting;
+
+    LockEndpoints(Gateway gateway, int maxWaiting) {
+        this.gateway = gateway;
+        this.maxWaiting = maxWaiting;
+    }
+
+    List<Endpoint> all() {
+        return List.of(
+                Endpoint.post(
+                        "/v1/acquire",
+                        this::acquire,
+                        "session",
+                        "requestId",
+                        "name",
+                        "waitMillis",
+                        "maxHoldMillis",
+                        "metadata",
+                        "mode",
+                        "permits",
+                        "limit"),
+                Endpoint.post(
+                        "/v1/cancel",
+                        this::cancel,
+                        "session",
+                        "requestId",
+                        "acquireId",
+                        "name",
+                        "mode"),
+                Endpoint.post(
+                        "/v1/extend", this::extend, "session", "requestId", "hold", "holdMillis"),
+                Endpoint.post("/v1/release", this::release, "session", "requestId", "hold"));
+    }
+
+    private CompletableFuture<ObjectNode> acquire(Call call) {
+        Fields fields = call.fields();
+        SessionKey session = fields.session();
+        RequestNumber number = numberOfAcquire(fields, "requestId");
+        LockRequest lock =
+                new LockRequest(
+                        fields.name(),
+                        number.value(),
+                        fields.number("maxHoldMillis", 0, ProtocolLimits.MAX_HOLD_MILLIS, 0),
+                        fields.text("metadata", ""),
+                        mode(fields));
+        long waitMillis = fields.number("waitMillis", 0, MAX_WAIT_MILLIS, 0);
+        Acquisition acquisition = new Acquisition(gateway, call, session, number, lock);
+        if (waitMillis == 0) {
+            return acquisition.run(0);
+        }
+        if (waiting >= maxWaiting) {
+            throw new ApiError(
+                    ErrorCode.BUSY,
+                    "%d acquires wait at this node, which is its limit: try again, or at another node"
+                            .formatted(waiting));
+        }
+        waiting++;
+        return acquisition.run(waitMillis).whenComplete((grant, failure) -> waiting--);
+    }
+
+    private static RequestNumber numberOfAcquire(Fields fields, String field) {
+        return RequestNumber.of(fields, field, "acquire " + modeName(fields) + " " + fields.name());
+    }
+
+    private static String modeName(Fields fields) {
+        return fields.has("mode")
+                ? fields.matching("mode", MODE, "mutex, read, write or semaphore")
+                : "mutex";
+    }
+
+    private static LockMode mode(Fields fields) {
+        String mode = modeName(fields);
+        if (mode.equals("semaphore")) {
+            int limit = (int) fields.number("limit", 1, LockMode.MAX_PERMITS);
+            return LockMode.semaphore((int) fields.number("permits", 1, limit, 1), limit);
+        }
+        if (fields.has("permits") || fields.has("limit")) {
+            throw Fields.wrong("mode", "semaphore if permits or a limit are given");
+        }
+        return switch (mode) {
+            case "read" -> LockMode.READ;
+            case "write" -> LockMode.WRITE;
+            default -> LockMode.MUTEX;
+        };
+    }
+
+    private CompletableFuture<ObjectNode> cancel(Call call) {
+        SessionKey session = call.fields().session();
+        long acquire = numberOfAcquire(call.fields(), "acquireId").value();
+        RequestNumber number = RequestNumber.of(call.fields(), "requestId", "cancel " + acquire);
+        Request request =
+                new Request.CancelAcquire(
+                        session.id(), number.value(), number.answeredUpTo(), acquire);
+        return gateway.ask(call.caller(), session, request)
+                .thenApply(cancelled -> Replies.object());
+    }
+
+    private CompletableFuture<ObjectNode> extend(Call call) {
+        SessionKey session = call.fields().session();
+        HoldKey hold = HoldKey.parse(call.fields().text("hold"));
+        long holdMillis = call.fields().number("holdMillis", 1, ProtocolLimits.MAX_HOLD_MILLIS);
+        RequestNumber number =
+                RequestNumber.of(
+                        call.fields(), "requestId", "extend " + hold.text() + " " + holdMillis);
+        Request request =
+                new Request.ExtendHold(
+                        session.id(),
+                        number.value(),
+                        number.answeredUpTo(),
+                        hold.name(),
+                        hold.number(),
+                        hold.token(),
+                        holdMillis);
+        return gateway.ask(call.caller(), session, request)
+                .thenCompose(extended -> confirm(call.caller(), session, hold));
+    }
+
+    /** The answer to a retry is the first one, and the hold may have changed since. */
+    private CompletableFuture<ObjectNode> confirm(
+            HttpCaller caller, SessionKey session, HoldKey hold) {
+        return gateway.keepAlive(caller, session, List.of(hold.number()))
+                .handle(
+                        (alive, failure) -> {
+                            if (failure != null) {
+                                throw ApiError.of(failure).afterEffect();
+                            }
+                            return hold.in(alive)
+                                    .orElseThrow(
+                                            () ->
+                                                    new ApiError(
+                                                            ErrorCode.NOT_HOLDER,
+                                                            "the hold has ended"));
+                        });
+    }
+
+    private CompletableFuture<ObjectNode> release(Call call) {
+        SessionKey session = call.fields().session();
+        HoldKey hold = HoldKey.parse(call.fields().text("hold"));
+        RequestNumber number =
+                RequestNumber.of(call.fields(), "requestId", "release " + hold.text());
+        Request request =
+                new Request.Release(
+                        session.id(),
+                        number.value(),
+                        number.answeredUpTo(),
+                        hold.name(),
+                        hold.number(),
+                        hold.token());
+        return gateway.ask(call.caller(), session, request).thenApply(released -> Replies.object());
+    }
+}

@@ -1,0 +1,56 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.json.ClusterJson;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.log.Leadership;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * What a node tells by itself, also without a leader. Open to everybody, like its status and
+ * metrics.
+ */
+final class NodeEndpoints {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final ServerConfig config;
+    private final ApiNode node;
+    private final Executor loop;
+
+    NodeEndpoints(ServerConfig config, ApiNode node, Executor loop) {
+        this.config = config;
+        this.node = node;
+        this.loop = loop;
+    }
+
+    List<Endpoint> all() {
+        return List.of(
+                Endpoint.get(
+                        "/v1/cluster",
+                        call -> node.membership().thenApplyAsync(this::cluster, loop)),
+                Endpoint.get("/v1/activity", this::activity, "after"));
+    }
+
+    private ObjectNode cluster(Response.Membership membership) {
+        Leadership leadership = node.leadership();
+        return Replies.object()
+                .put("name", config.cluster())
+                .put("node", config.nodeId())
+                .put("role", leadership.role())
+                .put("term", leadership.term())
+                .put("leader", leadership.leaderId().isEmpty() ? null : leadership.leaderId())
+                .put("hasAdminSecret", config.adminSecret().isPresent())
+                .set("members", ClusterJson.members(membership.members()));
+    }
+
+    private CompletableFuture<ObjectNode> activity(Call call) {
+        long afterMillis = call.fields().number("after", 0, Long.MAX_VALUE, 0);
+        return CompletableFuture.completedFuture(JSON.valueToTree(node.activity(afterMillis)));
+    }
+}

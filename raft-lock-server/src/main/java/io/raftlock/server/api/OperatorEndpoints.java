@@ -1,0 +1,162 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.json.ClusterJson;
+import io.raftlock.json.LockJson;
+import io.raftlock.json.SessionJson;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.config.PrintableText;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Shows and ends the locks and sessions of others. Needs no session. */
+final class OperatorEndpoints {
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.raftlock.audit");
+    private static final int DEFAULT_PAGE = 100;
+    private static final int MAX_PAGE = 1_000;
+    private static final long MAX_GRACE_MILLIS = 3_600_000;
+    private static final Pattern SESSION_ID = Pattern.compile("[0-9a-f]{1,16}");
+
+    private final Gateway gateway;
+
+    OperatorEndpoints(Gateway gateway) {
+        this.gateway = gateway;
+    }
+
+    List<Endpoint> all() {
+        return List.of(
+                Endpoint.get("/v1/validate", this::validate, "name", "token"),
+                Endpoint.get("/v1/lock", this::lock, "name"),
+                Endpoint.get("/v1/locks", this::locks, "prefix", "cursor", "limit"),
+                Endpoint.get("/v1/sessions", this::sessions, "cursor", "limit"),
+                Endpoint.get("/v1/graph", this::graph, "prefix"),
+                Endpoint.get("/v1/caller", this::caller),
+                Endpoint.post(
+                        "/v1/force-release",
+                        this::forceRelease,
+                        "name",
+                        "token",
+                        "graceMillis",
+                        "reason"),
+                Endpoint.post("/v1/end-session", this::endSession, "id", "reason"));
+    }
+
+    /** Asks with the admin secret that the caller has shown, if any. */
+    private CompletableFuture<Response> ask(Call call, Function<String, Request> request) {
+        return gateway.ask(call.caller(), request.apply(call.caller().adminSecret()));
+    }
+
+    private CompletableFuture<ObjectNode> validate(Call call) {
+        long token = call.fields().token();
+        return ask(call, secret -> new Request.InspectLock(secret, call.fields().name()))
+                .thenApply(
+                        answer ->
+                                answer instanceof Response.LockDetails lock
+                                        ? status(token, lock)
+                                        : "stale")
+                .thenApply(
+                        status ->
+                                Replies.object()
+                                        .put("valid", status.equals("current"))
+                                        .put("status", status));
+    }
+
+    private static String status(long token, Response.LockDetails lock) {
+        List<LockParty> holders = lock.holders();
+        if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
+            return "current";
+        }
+        return holders.isEmpty() || holders.stream().anyMatch(each -> token < each.token())
+                ? "stale"
+                : "unknown";
+    }
+
+    private CompletableFuture<ObjectNode> lock(Call call) {
+        LockName name = call.fields().name();
+        return ask(call, secret -> new Request.InspectLock(secret, name))
+                .thenApply(
+                        answer ->
+                                answer instanceof Response.LockDetails lock
+                                        ? LockJson.lock(name, lock)
+                                        : LockJson.free(name));
+    }
+
+    private CompletableFuture<ObjectNode> locks(Call call) {
+        String prefix = call.fields().text("prefix", "");
+        String cursor = call.fields().text("cursor", "");
+        return ask(call, secret -> new Request.ListLocks(secret, prefix, cursor, limit(call)))
+                .thenApply(page -> LockJson.page((Response.Locks) page));
+    }
+
+    private CompletableFuture<ObjectNode> sessions(Call call) {
+        String cursor = call.fields().text("cursor", "");
+        return ask(call, secret -> new Request.ListSessions(secret, cursor, limit(call)))
+                .thenApply(page -> SessionJson.page((Response.Sessions) page));
+    }
+
+    private static int limit(Call call) {
+        return (int) call.fields().number("limit", 1, MAX_PAGE, DEFAULT_PAGE);
+    }
+
+    private CompletableFuture<ObjectNode> graph(Call call) {
+        String prefix = call.fields().text("prefix", "");
+        return ask(call, secret -> new Request.DescribeWaits(secret, prefix))
+                .thenApply(waits -> LockJson.graph((Response.Waits) waits));
+    }
+
+    private CompletableFuture<ObjectNode> caller(Call call) {
+        return ask(call, Request.DescribeCaller::new)
+                .thenApply(answer -> ((Response.Users) answer).users().get(0))
+                .thenApply(
+                        user ->
+                                Replies.object()
+                                        .put("name", user.name())
+                                        .set("rights", ClusterJson.rights(user.rights())));
+    }
+
+    private CompletableFuture<ObjectNode> forceRelease(Call call) {
+        LockName name = call.fields().name();
+        long token = call.fields().token();
+        long graceMillis = call.fields().number("graceMillis", 0, MAX_GRACE_MILLIS, 0);
+        String reason = call.fields().text("reason", "");
+        return ask(
+                        call,
+                        secret ->
+                                new Request.ForceRelease(secret, name, token, graceMillis, reason))
+                .thenApply(
+                        done ->
+                                audited(
+                                        call,
+                                        "the forced release of "
+                                                + PrintableText.quoted(name.value())));
+    }
+
+    private CompletableFuture<ObjectNode> endSession(Call call) {
+        String digits =
+                call.fields()
+                        .matching(
+                                "id", SESSION_ID, "the id of a session, as /v1/sessions lists it");
+        SessionId id = new SessionId(HexFormat.fromHexDigitsToLong(digits));
+        String reason = call.fields().text("reason", "");
+        return ask(call, secret -> new Request.EndSession(secret, id, reason))
+                .thenApply(done -> audited(call, "the end of session " + id));
+    }
+
+    /** If another node leads, its audit line has the address of this one and not the caller's. */
+    private static ObjectNode audited(Call call, String what) {
+        AUDIT.info("{} was asked for over HTTP from {}", what, call.caller().host());
+        return Replies.object();
+    }
+}

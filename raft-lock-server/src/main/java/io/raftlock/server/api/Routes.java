@@ -1,0 +1,112 @@
+package io.raftlock.server.api;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.raftlock.server.tls.PeerCertificate;
+
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks each request, and hands it to its endpoint. Owned by the API's thread. */
+final class Routes {
+    private static final int MAX_PARAMETERS = 16;
+
+    private final Map<String, Endpoint> endpoints = new HashMap<>();
+    private final StaticFiles files = new StaticFiles();
+    private final BrowserGuard guard;
+
+    Routes(List<Endpoint> all, BrowserGuard guard) {
+        this.guard = guard;
+        all.forEach(endpoint -> endpoints.put(endpoint.path(), endpoint));
+    }
+
+    /** Returns the response; never fails. The request is not used after this has returned. */
+    CompletableFuture<FullHttpResponse> answer(
+            Channel from, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
+        // For Basic, a browser would open its own dialog over the console's form.
+        String scheme =
+                request.headers().contains(HttpHeaderNames.X_REQUESTED_WITH) ? "Bearer" : "Basic";
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(same -> route(from, same, abandoned))
+                .exceptionally(failure -> refusal(ApiError.of(failure), scheme));
+    }
+
+    private static FullHttpResponse refusal(ApiError error, String scheme) {
+        FullHttpResponse response = Replies.error(error);
+        if (error.is(ApiError.Code.UNAUTHENTICATED)) {
+            response.headers()
+                    .set(HttpHeaderNames.WWW_AUTHENTICATE, scheme + " realm=\"raft-lock\"");
+        }
+        return response;
+    }
+
+    private CompletableFuture<FullHttpResponse> route(
+            Channel from, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
+        if (from.pipeline().get(SslHandler.class) == null) {
+            guard.requireOwnHost(request.headers());
+        }
+        QueryStringDecoder target =
+                new QueryStringDecoder(
+                        request.uri(), StandardCharsets.ISO_8859_1, true, MAX_PARAMETERS, true);
+        HttpMethod method =
+                request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
+        Endpoint endpoint = endpoints.get(target.rawPath());
+        if (endpoint == null) {
+            FullHttpResponse file =
+                    files.find(target.rawPath()).orElseThrow(() -> notFound(target.rawPath()));
+            return CompletableFuture.completedFuture(
+                    method.equals(HttpMethod.GET) ? file : wrongMethod(method, HttpMethod.GET));
+        }
+        BrowserGuard.requireOwnOrigin(request.headers());
+        if (!method.equals(endpoint.method())) {
+            return CompletableFuture.completedFuture(wrongMethod(method, endpoint.method()));
+        }
+        HttpCaller caller =
+                HttpCaller.of(
+                        ((InetSocketAddress) from.remoteAddress()).getAddress().getHostAddress(),
+                        PeerCertificate.commonName(from).orElse(""),
+                        request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        return endpoint.handler()
+                .serve(new Call(caller, fields(endpoint, request, target), abandoned))
+                .thenApply(body -> Replies.json(HttpResponseStatus.OK, body));
+    }
+
+    private static Fields fields(
+            Endpoint endpoint, FullHttpRequest request, QueryStringDecoder target) {
+        if (endpoint.method().equals(HttpMethod.GET)) {
+            return Fields.ofQuery(target, endpoint.fields());
+        }
+        BrowserGuard.requireJson(request.headers());
+        if (!target.rawQuery().isEmpty()) {
+            throw ApiError.malformed("found a query, expected all fields of a POST in its body");
+        }
+        return Fields.ofBody(ByteBufUtil.getBytes(request.content()), endpoint.fields());
+    }
+
+    private static ApiError notFound(String path) {
+        return new ApiError(
+                ApiError.Code.NOT_FOUND,
+                "there is nothing at %s: see /v1/openapi.yaml".formatted(path));
+    }
+
+    private static FullHttpResponse wrongMethod(HttpMethod found, HttpMethod expected) {
+        FullHttpResponse response =
+                Replies.error(
+                        new ApiError(
+                                ApiError.Code.WRONG_METHOD,
+                                "found %s, expected %s".formatted(found, expected)));
+        response.headers().set(HttpHeaderNames.ALLOW, expected.name());
+        return response;
+    }
+}
