@@ -1,0 +1,43 @@
+#!/bin/sh
+# Works under a lock. Needs curl 7.82 and jq.
+#
+#     RAFT_LOCK_URL=http://127.0.0.1:7601 ./lock.sh nightly-report
+set -eu
+url=${RAFT_LOCK_URL:-http://127.0.0.1:7601}
+name=$(jq -n --arg name "${1:?name a lock}" '$name')
+
+# Prints the answer, or fails with the cluster's message. Repeats what is not settled.
+post() {
+    for _ in 1 2 3 4 5; do
+        reply=$(printf %s "$2" | curl -sS --max-time 30 -w '%{http_code}' --json @- "$url/v1/$1") || reply=000
+        case $reply in
+            *200) printf %s "${reply%???}" && return ;;
+            *4??) break ;;
+        esac
+        sleep 1
+    done
+    printf %s "${reply%???}" | jq -r .message >&2
+    return 1
+}
+
+opened=$(post open-session '{"client": "lock.sh", "ttlMillis": 30000}')
+session=$(printf %s "$opened" | jq .session)
+trap 'post close-session "{\"session\": $session}" >/dev/null' EXIT
+trap 'exit 1' INT TERM
+
+grant=$(post acquire "{\"session\": $session, \"requestId\": 1, \"name\": $name, \"waitMillis\": 20000}")
+hold=$(printf %s "$grant" | jq .hold)
+token=$(printf %s "$grant" | jq -r .token)
+
+# Each step has to be shorter than the TTL.
+for step in 1 2 3; do
+    alive=$(post keep-alive "{\"session\": $session, \"holds\": [$hold]}")
+    if [ "$(printf %s "$alive" | jq '.held[0].recalled')" != false ]; then
+        echo "the lock is lost" >&2
+        exit 1
+    fi
+    echo "step $step with token $token"
+    sleep 0.2
+done
+
+post release "{\"session\": $session, \"requestId\": 2, \"hold\": $hold}" >/dev/null
