@@ -1,0 +1,5 @@
+/** What TLS costs. */
+@NullMarked
+package io.raftlock.bench.tls;
+
+import org.jspecify.annotations.NullMarked;
