@@ -291,7 +291,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     /** A session may be silent for as long as its TTL allows. */
     private void closeIfIdle() {
         Attachment current = attachment;
-        boolean hasSession = current != null && current.line().connection() == this;
+        boolean hasSession =
+                current != null
+                        && current.line().connection() == this
+                        && router.isOpen(current.session(), current.line());
         if (!wasHeard && !hasSession) {
             close();
         }

@@ -2,6 +2,7 @@ package io.raftlock.server.tls;
 
 import io.raftlock.client.TlsOptions;
 import io.raftlock.tls.Identity;
+import io.raftlock.tls.TlsClient;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,11 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** PEM files of an authority and those whom it signs, in a folder. */
 record TrialFiles(Path folder, TrialAuthority authority) {
@@ -54,6 +60,30 @@ record TrialFiles(Path folder, TrialAuthority authority) {
             store.store(out, password);
         }
         return file;
+    }
+
+    /** Returns the JDK's TLS for a caller that trusts this authority and shows that certificate. */
+    SSLContext context(Identity shown) throws Exception {
+        char[] password = {};
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("key", shown.key(), password, shown.chain().toArray(Certificate[]::new));
+        store.setCertificateEntry("authority", authority.own().chain().get(0));
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, password);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance(TlsClient.PROTOCOL);
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context;
+    }
+
+    Identity node(Instant until) {
+        return authority.node("node", List.of(RawCaller.HOST), YESTERDAY, until);
+    }
+
+    Identity user(String name) {
+        return authority.client(name, YESTERDAY, TOMORROW);
     }
 
     /** Returns options that trust this authority alone. */
