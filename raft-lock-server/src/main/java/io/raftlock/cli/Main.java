@@ -33,6 +33,7 @@ import java.util.Map;
             RunCommand.class,
             MembersCommand.class,
             UsersCommand.class,
+            QuotasCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,

@@ -1,0 +1,72 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.QuotaUsage;
+import io.raftlock.server.config.PrintableText;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Quotas and their use, for people and for programs. */
+record QuotaList(List<QuotaUsage> quotas) {
+    /** Returns those that differ from this quota in their limit at most. */
+    QuotaList like(Quota other) {
+        return new QuotaList(quotas.stream().filter(each -> isLike(each.quota(), other)).toList());
+    }
+
+    private static boolean isLike(Quota one, Quota other) {
+        return one.equals(new Quota(other.scope(), other.name(), other.resource(), one.most()));
+    }
+
+    List<String> table() {
+        if (quotas.isEmpty()) {
+            return List.of("there are no quotas");
+        }
+        TextTable table =
+                new TextTable(
+                        List.of("FOR", "RESOURCE", "USED", "LIMIT"), List.of("USED", "LIMIT"));
+        for (QuotaUsage usage : quotas) {
+            Quota quota = usage.quota();
+            table.add(
+                    List.of(
+                            subject(quota),
+                            word(quota.resource()),
+                            isForEach(quota) ? "-" : String.valueOf(usage.used()),
+                            String.valueOf(quota.most())));
+        }
+        return table.lines();
+    }
+
+    ObjectNode json() {
+        ObjectNode root = JsonText.object();
+        ArrayNode all = root.putArray("quotas");
+        for (QuotaUsage usage : quotas) {
+            Quota quota = usage.quota();
+            all.addObject()
+                    .put("scope", word(quota.scope()))
+                    .put("name", quota.name())
+                    .put("resource", word(quota.resource()))
+                    .put("used", isForEach(quota) ? null : Integer.valueOf(usage.used()))
+                    .put("limit", quota.most());
+        }
+        return root;
+    }
+
+    static String subject(Quota quota) {
+        if (quota.name().isEmpty()) {
+            return isForEach(quota) ? "each client" : "all locks";
+        }
+        return word(quota.scope()) + " " + PrintableText.quoted(quota.name());
+    }
+
+    private static boolean isForEach(Quota quota) {
+        return quota.scope() == Quota.Scope.CLIENT && quota.name().isEmpty();
+    }
+
+    static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,192 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.QuotaUsage;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.PrintableText;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Shows and changes the quotas of a cluster, with a method for each command. */
+@Command(
+        name = "quotas",
+        description = {
+            "Shows and changes how much a client or a prefix may use.",
+            "What goes beyond a quota is refused; what is in use already stays."
+        },
+        mixinStandardHelpOptions = true,
+        footer = {"  raft-lock quotas set locks 1000 --client billing", "  raft-lock quotas list"})
+final class QuotasCommand {
+    /** The arguments that name one quota. */
+    static final class Which {
+        @Parameters(
+                index = "0",
+                paramLabel = "RESOURCE",
+                converter = Resources.class,
+                completionCandidates = Resources.class,
+                description =
+                        "One of ${COMPLETION-CANDIDATES}. A prefix has locks and waiters only.")
+        private Quota.@Nullable Resource resource;
+
+        @Option(
+                names = "--client",
+                paramLabel = "NAME",
+                description = "For this user, or for clients without a user that have this name.")
+        private @Nullable String client;
+
+        @Option(
+                names = "--each-client",
+                description = "For each client that has no such quota of its own.")
+        private boolean isForEach;
+
+        @Option(
+                names = "--prefix",
+                paramLabel = "PREFIX",
+                description =
+                        "For the locks whose names begin with it, together; '' for all locks.")
+        private @Nullable String prefix;
+
+        private Quota of(int most) {
+            // An empty name, as of a variable that is not set, would stand for each client.
+            if (Collections.frequency(List.of(client != null, isForEach, prefix != null), true) != 1
+                    || "".equals(client)) {
+                throw new CommandException(
+                        ExitCode.CANNOT_START,
+                        "say whom the quota is for, with one of --client NAME, --each-client and --prefix PREFIX");
+            }
+            String name = prefix == null ? Objects.requireNonNullElse(client, "") : prefix;
+            if (name.getBytes(StandardCharsets.UTF_8).length > ProtocolLimits.MAX_NAME_BYTES) {
+                throw new CommandException(
+                        ExitCode.CANNOT_START,
+                        "the name is too long, expected at most %d bytes"
+                                .formatted(ProtocolLimits.MAX_NAME_BYTES));
+            }
+            return new Quota(
+                    prefix == null ? Quota.Scope.CLIENT : Quota.Scope.PREFIX,
+                    name,
+                    Objects.requireNonNull(resource),
+                    most);
+        }
+    }
+
+    /** The resources, as they are typed. */
+    static final class Resources implements ITypeConverter<Quota.Resource>, Iterable<String> {
+        @Override
+        public Quota.Resource convert(String text) {
+            for (Quota.Resource each : Quota.Resource.values()) {
+                if (QuotaList.word(each).equals(text)) {
+                    return each;
+                }
+            }
+            throw new TypeConversionException(
+                    "found %s, expected one of %s"
+                            .formatted(PrintableText.quoted(text), String.join(", ", this)));
+        }
+
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.of(Quota.Resource.values()).map(QuotaList::word).iterator();
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the quotas, and how much of each is in use.",
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock quotas list --json")
+    int list(@Mixin Cluster cluster, @Mixin Output output) throws InterruptedException {
+        String secret = cluster.adminSecret();
+        try (LeaderCalls leader = cluster.leader()) {
+            QuotaList all = read(leader, secret);
+            output.print(all.json(), all.table());
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "set",
+            description = "Sets a quota, which counts from the next request on.",
+            mixinStandardHelpOptions = true,
+            footer = {
+                "  raft-lock quotas set sessions 50 --each-client",
+                "  raft-lock quotas set waiters 200 --prefix orders/"
+            })
+    int set(
+            @Mixin Cluster cluster,
+            @Mixin Output output,
+            @Mixin Which which,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "LIMIT",
+                            description = "How many are allowed at one time; 0 for none.")
+                    int limit)
+            throws InterruptedException {
+        if (limit < 0 || limit == Quota.UNLIMITED) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "found a limit of %d, expected 0 to %d: for no limit, use \"raft-lock quotas remove\""
+                            .formatted(limit, Quota.UNLIMITED - 1));
+        }
+        Quota quota = which.of(limit);
+        String secret = cluster.adminSecret();
+        try (LeaderCalls leader = cluster.leader()) {
+            leader.ask(new Request.SetQuota(secret, quota), Response.Done.class);
+            QuotaList now = read(leader, secret).like(quota);
+            output.print(now.json(), now.table());
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "remove",
+            description = "Removes a quota, if there is one.",
+            mixinStandardHelpOptions = true,
+            footer = "  raft-lock quotas remove locks --client billing")
+    int remove(@Mixin Cluster cluster, @Mixin Output output, @Mixin Which which)
+            throws InterruptedException {
+        Quota none = which.of(Quota.UNLIMITED);
+        String secret = cluster.adminSecret();
+        try (LeaderCalls leader = cluster.leader()) {
+            boolean wasSet = !read(leader, secret).like(none).quotas().isEmpty();
+            leader.ask(new Request.SetQuota(secret, none), Response.Done.class);
+            output.print(
+                    JsonText.object().put("removed", wasSet),
+                    "%s quota of %s for %s"
+                            .formatted(
+                                    wasSet ? "removed the" : "there is no",
+                                    QuotaList.word(none.resource()),
+                                    QuotaList.subject(none)));
+        }
+        return ExitCode.OK;
+    }
+
+    private static QuotaList read(LeaderCalls leader, String secret) throws InterruptedException {
+        List<QuotaUsage> all = new ArrayList<>();
+        List<QuotaUsage> page;
+        do {
+            page =
+                    leader.ask(new Request.ListQuotas(secret, all.size()), Response.Quotas.class)
+                            .quotas();
+            all.addAll(page);
+        } while (!page.isEmpty());
+        return new QuotaList(all);
+    }
+}
