@@ -68,7 +68,20 @@ final class PretendNode implements AutoCloseable {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN,
                     CHANGE_USER,
-                    LIST_USERS ->
+                    LIST_USERS,
+                    RENEW_TOKENS,
+                    IN_USE,
+                    LIST_LOCKS,
+                    LIST_SESSIONS,
+                    DESCRIBE_WAITS,
+                    INSPECT_LOCK,
+                    DESCRIBE_CALLER,
+                    FORCE_RELEASE,
+                    END_SESSION,
+                    TRANSFER_LEADERSHIP,
+                    SET_QUOTA,
+                    LIST_QUOTAS,
+                    DESCRIBE_EXPOSURE ->
                     new Response.Refused(ErrorCode.MALFORMED, "not asked for");
         };
     }
