@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
@@ -41,7 +42,9 @@ public final class ApiListener implements AutoCloseable {
         connections = new Connections(most);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
-        Gateway gateway = new Gateway(loop, new Links(node, connector, most));
+        int links = Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
+        // The links of all members together leave the leader room for other clients.
+        Gateway gateway = new Gateway(loop, new Links(node, connector, links));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Waiters leave room for the releases that they wait for.
         endpoints.addAll(new LockEndpoints(gateway, most - most / 4).all());

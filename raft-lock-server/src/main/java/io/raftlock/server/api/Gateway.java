@@ -156,15 +156,19 @@ final class Gateway {
             link.ask(request)
                     .thenAccept(
                             answer -> {
-                                if (secret != null && hasNoSession(answer) && link.isIdle()) {
-                                    // It would count against the caller's quota of connections.
+                                if (endsLink(answer) && link.isIdle()) {
+
                                     link.close();
                                 }
                                 answered(answer);
                             });
         }
 
-        private boolean hasNoSession(Response answer) {
+        /**
+         * Without its session, a link wastes the caller's quota. After a refusal, a new one has its
+         * credentials checked again.
+         */
+        private boolean endsLink(Response answer) {
             return answer instanceof Response.SessionClosed
                     || (answer instanceof Response.Refused refused
                             && (session == null || refused.code() == ErrorCode.SESSION_EXPIRED));

@@ -41,6 +41,9 @@ record HoldKey(long number, long token, LockName name) {
 
     /** Returns the hold as the keep-alive has confirmed it; empty if it has ended. */
     Optional<ObjectNode> in(Response.KeptAlive alive) {
+        if (alive.gone().contains(number)) {
+            return Optional.empty();
+        }
         return alive.grants().stream()
                 .filter(grant -> grant.number() == number && grant.token() == token)
                 .findFirst()

@@ -38,8 +38,14 @@ public final class ApiCluster implements AutoCloseable {
         }
         for (int id = 1; id <= size; id++) {
             String own =
-                    "node-id: n%d\ndata-dir: n%d\napi-address: 127.0.0.1:%d\nadmin-secret: %s\n"
-                            .formatted(id, id, ports.next(), ADMIN_SECRET);
+                    """
+                    node-id: n%d
+                    data-dir: n%d
+                    api-address: 127.0.0.1:%d
+                    admin-address: 127.0.0.1:%d
+                    admin-secret: %s
+                    """
+                            .formatted(id, id, ports.next(), ports.next(), ADMIN_SECRET);
             configs.add(
                     ConfigLoader.load(
                             Files.writeString(
