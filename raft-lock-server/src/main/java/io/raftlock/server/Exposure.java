@@ -78,7 +78,7 @@ final class Exposure implements AutoCloseable {
         }
     }
 
-    void checkUsers() {
+    private void checkUsers() {
         if (log.isLeading() || (hasLeader(log) && ++secondsWithLeader >= CATCH_UP_SECONDS)) {
             anonymous(config, log)
                     .ifPresent(

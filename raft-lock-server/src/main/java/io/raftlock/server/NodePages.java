@@ -33,15 +33,6 @@ final class NodePages implements AdminPages {
         this.metrics = metrics;
     }
 
-    NodePages(
-            String nodeId,
-            ReplicatedLog log,
-            Supplier<DiskSpace> disk,
-            ServerMetrics metrics,
-            Optional<String> exposure) {
-        this(nodeId, log, disk, metrics, () -> exposure);
-    }
-
     @Override
     public String metrics() {
         return metrics.scrape();

@@ -35,7 +35,8 @@ class TlsChangeOverTest {
     private final LoopbackPorts ports = new LoopbackPorts();
     private final List<Integer> raftPorts = new ArrayList<>();
     private final List<Integer> clientPorts = new ArrayList<>();
-    private final List<WireTap> taps = new ArrayList<>();
+    private final List<WireTap> raftTaps = new ArrayList<>();
+    private final List<WireTap> clientTaps = new ArrayList<>();
     private final List<RaftLockServer> nodes = new ArrayList<>();
 
     @BeforeEach
@@ -45,8 +46,8 @@ class TlsChangeOverTest {
             clientPorts.add(ports.next());
         }
         for (int at = 0; at < NODES; at++) {
-            taps.add(new WireTap(raftPorts.get(at), BEHIND_TAP));
-            taps.add(new WireTap(clientPorts.get(at), BEHIND_TAP));
+            raftTaps.add(new WireTap(raftPorts.get(at), BEHIND_TAP));
+            clientTaps.add(new WireTap(clientPorts.get(at), BEHIND_TAP));
         }
         List<CompletableFuture<RaftLockServer>> starting = new ArrayList<>();
         for (int at = 0; at < NODES; at++) {
@@ -61,7 +62,8 @@ class TlsChangeOverTest {
     @AfterEach
     void stopAll() {
         nodes.forEach(RaftLockServer::close);
-        taps.forEach(WireTap::close);
+        raftTaps.forEach(WireTap::close);
+        clientTaps.forEach(WireTap::close);
     }
 
     private Path config(int at, String tls) throws IOException {
@@ -140,10 +142,6 @@ class TlsChangeOverTest {
         return (tls == null ? builder : builder.tls(tls)).build();
     }
 
-    private boolean isOnTheWire(String text) {
-        return taps.stream().anyMatch(tap -> tap.hasSeen(text));
-    }
-
     @Test
     void noLockIsLostAndNoNameCanBeReadInTheEnd() throws Exception {
         Path tls = folder.resolve("tls");
@@ -170,7 +168,8 @@ class TlsChangeOverTest {
                 assertThat(first.lost()).isNotDone();
                 first.release();
             }
-            assertThat(isOnTheWire("lock-in-the-clear")).isTrue();
+            assertThat(raftTaps).anyMatch(tap -> tap.hasSeen("lock-in-the-clear"));
+            assertThat(clientTaps).anyMatch(tap -> tap.hasSeen("lock-in-the-clear"));
 
             restartAllWith("required");
             assertThat(second.lost()).isNotDone();
@@ -182,6 +181,7 @@ class TlsChangeOverTest {
             }
             second.release();
         }
-        assertThat(isOnTheWire("lock-under-seal")).isFalse();
+        assertThat(raftTaps).noneMatch(tap -> tap.hasSeen("lock-under-seal"));
+        assertThat(clientTaps).noneMatch(tap -> tap.hasSeen("lock-under-seal"));
     }
 }

@@ -9,13 +9,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Passes connections to a port of 127.0.0.1 on to another host, and keeps what it has seen. */
-final class WireTap implements AutoCloseable {
+/** Passes connections to a port of 127.0.0.1 on to another address, and keeps what it has seen. */
+public final class WireTap implements AutoCloseable {
     private final ServerSocket listening;
     private final String host;
+    private final int hostPort;
     private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
 
     WireTap(int port, String host) throws IOException {
+        this(port, host, port);
+    }
+
+    public WireTap(int port, String host, int hostPort) throws IOException {
+        this.hostPort = hostPort;
         this.host = host;
         listening = new ServerSocket(port, 100, InetAddress.getByName("127.0.0.1"));
         run(this::accept);
@@ -40,7 +46,7 @@ final class WireTap implements AutoCloseable {
 
     private void connect(Socket caller) {
         try (caller;
-                Socket node = new Socket(host, listening.getLocalPort())) {
+                Socket node = new Socket(host, hostPort)) {
             caller.setTcpNoDelay(true);
             node.setTcpNoDelay(true);
             run(() -> pass(node, caller));
@@ -66,7 +72,7 @@ final class WireTap implements AutoCloseable {
         }
     }
 
-    boolean hasSeen(String text) {
+    public boolean hasSeen(String text) {
         return seen.toString(StandardCharsets.ISO_8859_1).contains(text);
     }
 

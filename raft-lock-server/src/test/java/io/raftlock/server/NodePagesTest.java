@@ -35,7 +35,7 @@ class NodePagesTest {
 
     private static NodePages pages(
             Leadership leadership, DiskSpace disk, Optional<String> exposure) {
-        ReplicatedLog log = new StandingLog(leadership);
+        ReplicatedLog log = new StandingLog(leadership, new LockStateMachine());
         return new NodePages(
                 "n1",
                 log,
@@ -83,7 +83,7 @@ class NodePagesTest {
     }
 
     /** A log that nothing happens to. */
-    private record StandingLog(Leadership leadership) implements ReplicatedLog {
+    record StandingLog(Leadership leadership, LockStateMachine state) implements ReplicatedLog {
         @Override
         public void propose(Command command, Consumer<Verdict> verdict) {
             throw new UnsupportedOperationException();
@@ -126,7 +126,7 @@ class NodePagesTest {
 
         @Override
         public <T> T read(Function<LockStateMachine, T> reader) {
-            return reader.apply(new LockStateMachine());
+            return reader.apply(state);
         }
     }
 }

@@ -92,6 +92,7 @@ public final class TlsCostCommand implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(open::close));
             Runtime.getRuntime().addShutdownHook(new Thread(secured::close));
             open.start();
+            secured.nodes().forEach(TlsProfile::prepare);
             secured.start();
             secured.command("users", "add", "client", "--certificate");
             measure(open, secured);

@@ -21,6 +21,9 @@ import java.util.TreeMap;
 final class TlsProfile {
     static final String OTHER = "not TLS";
 
+    /** A real-time signal of Linux. */
+    private static final String FREE_SIGNAL = "40";
+
     /** A part of the work, known by how the names of its classes begin. */
     private record Part(String name, List<String> prefixes) {}
 
@@ -40,6 +43,14 @@ final class TlsProfile {
 
     private TlsProfile(List<NodeProcess> nodes) {
         this.nodes = nodes;
+    }
+
+    /**
+     * To be called before the node starts. The JVM samples with SIGUSR2 unless told otherwise, and
+     * the engine takes that signal.
+     */
+    static void prepare(NodeProcess node) {
+        node.environment().put("_JAVA_SR_SIGNUM", FREE_SIGNAL);
     }
 
     static TlsProfile start(List<NodeProcess> nodes) {

@@ -8,10 +8,13 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import io.raftlock.server.admin.AdminPages.Health;
 
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 
 class AdminConnectionTest {
     private AdminPages.Health health = new AdminPages.Health(true, "n1 leads in term 3");
@@ -68,5 +71,29 @@ class AdminConnectionTest {
         String body = response.content().toString(StandardCharsets.UTF_8);
         response.release();
         return response.status().code() + " " + body;
+    }
+
+    @Test
+    void anAddressThatCannotBeDecodedIsNotFound() {
+        assertThat(get("/%zz")).startsWith("404");
+    }
+
+    @Test
+    void connectionsAreLimited() {
+        try (AdminListener listener = new AdminListener()) {
+            List<EmbeddedChannel> callers =
+                    Stream.generate(EmbeddedChannel::new)
+                            .limit(AdminListener.MAX_CONNECTIONS + 1)
+                            .toList();
+            callers.forEach(caller -> listener.accept(caller, null, null));
+            assertThat(callers)
+                    .filteredOn(EmbeddedChannel::isOpen)
+                    .hasSize(AdminListener.MAX_CONNECTIONS);
+
+            callers.get(0).close();
+            EmbeddedChannel next = new EmbeddedChannel();
+            listener.accept(next, null, null);
+            assertThat(next.isOpen()).isTrue();
+        }
     }
 }

@@ -3,6 +3,10 @@ package io.raftlock.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 class OutboxTest {
     /** The node closes its port before it stops all threads that answer. */
@@ -46,5 +51,32 @@ class OutboxTest {
         assertThatCode(outbox::flushNow).doesNotThrowAnyException();
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    /** Pushes come also while no requests are read. */
+    @Test
+    void aClientThatLetsTooMuchGatherIsDisconnected() {
+        AtomicLong unsentBytes = new AtomicLong();
+        EmbeddedChannel channel =
+                new EmbeddedChannel(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void write(
+                                    ChannelHandlerContext ctx, Object bytes, ChannelPromise never) {
+                                unsentBytes.addAndGet(((ByteBuf) bytes).readableBytes());
+                                ((ByteBuf) bytes).release();
+                            }
+                        });
+        Outbox outbox = new Outbox(channel, () -> {});
+        Response large = new Response.KeptAlive(0, List.of(), Collections.nCopies(2_000, 1L));
+
+        for (int call = 1; call <= 4_000; call++) {
+            outbox.add(new ResponseFrame(call, large));
+        }
+        outbox.flushNow();
+
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(unsentBytes).hasValueLessThan(17 << 20);
     }
 }

@@ -29,6 +29,7 @@ import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Generated frames for the codecs, and for the ports of a node, which must lead on and keep no
@@ -136,6 +138,36 @@ class FramesPropertyTest {
     @Provide
     Arbitrary<List<byte[]>> handshakes() throws Exception {
         return share(1, GeneratedFrames.from(List.of(RawCaller.clientHello())));
+    }
+
+    @Provide
+    Arbitrary<List<byte[]>> apiRequests() {
+        return share(
+                6,
+                GeneratedFrames.from(
+                        List.of(
+                                Port.API.request(),
+                                RawCaller.http("GET /", ""),
+                                RawCaller.http("GET /v1/locks?prefix=a%2F&limit=5", ""),
+                                RawCaller.http("POST /v1/keep-alive", "{\"session\":\"1\"}"))));
+    }
+
+    /** A session takes the place of the $, and a new request id that of the #. */
+    @Provide
+    Arbitrary<List<byte[]>> acquires() {
+        return share(
+                6,
+                GeneratedFrames.from(
+                        Stream.of(
+                                        "'name':'a','metadata':'job 7'",
+                                        "'name':'b','maxHoldMillis':1000",
+                                        "'name':'c','mode':'semaphore','permits':2,'limit':5")
+                                .map(
+                                        fields ->
+                                                ("{'session':'$','requestId':#," + fields + "}")
+                                                        .replace('\'', '"')
+                                                        .getBytes(StandardCharsets.UTF_8))
+                                .toList()));
     }
 
     private static <T> Optional<T> decoded(byte[] frame, Function<ByteBuf, T> codec) {
@@ -254,6 +286,33 @@ class FramesPropertyTest {
             @ForAll Port port, @ForAll("handshakes") List<byte[]> hellos) throws IOException {
         for (byte[] hello : hellos) {
             answerTo(port, hello);
+        }
+    }
+
+    @Property(seed = SEED)
+    void theApiBlamesTheCaller(
+            @ForAll("apiRequests") List<byte[]> requests, @ForAll("acquires") List<byte[]> bodies)
+            throws IOException {
+        for (byte[] request : requests) {
+            assertThat(answerTo(Port.API, request)).doesNotContain("HTTP/1.1 5");
+        }
+        try (RawCaller caller = node.call(Port.API)) {
+            String session = caller.openApiSession();
+            int id = 0;
+            for (byte[] body : bodies) {
+                String json =
+                        new String(body, StandardCharsets.ISO_8859_1)
+                                .replace("#", String.valueOf(++id))
+                                .replace("$", session);
+                String answer = caller.send(RawCaller.http("POST /v1/acquire", json)).readHttp();
+                assertThat(answer).as(json).doesNotStartWith("HTTP/1.1 5");
+                count("API port " + answer.split(" ", 3)[1]);
+            }
+            caller.send(
+                            RawCaller.http(
+                                    "POST /v1/close-session",
+                                    "{\"session\":\"%s\"}".formatted(session)))
+                    .readHttp();
         }
     }
 

@@ -74,6 +74,8 @@ public final class LocalNodes implements AutoCloseable {
                         IntStream.range(0, ports.size()).mapToObj(this::spec).toList(),
                         List.of(
                                 "admin-secret: " + SECRET,
+                                "api-address: %s:%d"
+                                        .formatted(RawCaller.HOST, port(node, Port.API)),
                                 "tls: {certificate: node.pem, key: node.key, authority: ca.pem, mode: %s}"
                                         .formatted(mode)));
         return RaftLockServer.start(
@@ -122,7 +124,11 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     RawCaller call(int node, Port port) throws IOException {
-        return RawCaller.to(ports.get(node).get(port));
+        return RawCaller.to(port(node, port));
+    }
+
+    int port(int node, Port port) {
+        return ports.get(node).get(port);
     }
 
     /** Connects to the leader, and shows the certificate. */

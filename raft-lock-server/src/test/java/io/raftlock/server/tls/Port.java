@@ -7,7 +7,8 @@ import io.raftlock.server.raft.transport.RaftMessage;
 enum Port {
     RAFT("raft port"),
     CLIENT("client port"),
-    ADMIN("HTTP port");
+    ADMIN("HTTP port"),
+    API("API port");
 
     final String inLog;
 
@@ -24,6 +25,7 @@ enum Port {
         return switch (this) {
             case RAFT -> RawCaller.withLength(RaftFrames.sample(RaftMessage.FORMAT_REQUEST));
             case CLIENT -> RawCaller.frame(RawCaller.HELLO);
+            case API -> RawCaller.http("GET /v1/cluster", "");
             case ADMIN -> RawCaller.http("GET /health", "");
         };
     }

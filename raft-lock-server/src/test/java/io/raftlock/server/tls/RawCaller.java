@@ -1,5 +1,7 @@
 package io.raftlock.server.tls;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -16,6 +18,7 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.Patience;
 import io.raftlock.testkit.cluster.NodeConnection;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -25,6 +28,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -36,6 +41,8 @@ record RawCaller(Socket socket) implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     static final Request HELLO =
             new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION);
+
+    private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     static RawCaller to(int port) throws IOException {
         Socket socket = new Socket(HOST, port);
@@ -72,7 +79,7 @@ record RawCaller(Socket socket) implements AutoCloseable {
     static byte[] http(String methodAndPath, String json) {
         return "%s HTTP/1.1\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
                 .formatted(methodAndPath, HOST, json.length(), json)
-                .getBytes(StandardCharsets.UTF_8);
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns the first record of a TLS handshake. */
@@ -105,6 +112,29 @@ record RawCaller(Socket socket) implements AutoCloseable {
 
     Response ask(Request request) throws IOException {
         return send(frame(request)).readAnswer();
+    }
+
+    /** Returns the next HTTP response, with its head. */
+    String readHttp() throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+            head.append((char) in.readByte());
+        }
+        Matcher length = CONTENT_LENGTH.matcher(head);
+        return head
+                + new String(
+                        in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0),
+                        StandardCharsets.UTF_8);
+    }
+
+    /** Opens a session of the HTTP API for an hour, and returns its key. */
+    String openApiSession() throws IOException {
+        String answer = send(http("POST /v1/open-session", "{\"ttlMillis\":3600000}")).readHttp();
+        return new ObjectMapper()
+                .readTree(answer.substring(answer.indexOf('{')))
+                .required("session")
+                .asText();
     }
 
     /** Greets the node, and opens a session for a minute. */

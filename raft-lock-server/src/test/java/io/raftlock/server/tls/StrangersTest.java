@@ -12,6 +12,7 @@ import io.raftlock.server.raft.transport.RaftMessage;
 import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,10 +20,13 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -31,6 +35,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Who does not belong, or does not behave, on each port of a node with TLS and users. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -55,7 +61,10 @@ class StrangersTest {
         for (Port port : Port.values()) {
             SILENT.add(node.call(port));
             SILENT.add(node.call(port).send(Arrays.copyOf(RawCaller.clientHello(), 20)));
-            SILENT.add(admitted(port).send(Arrays.copyOf(port.request(), 7)));
+            // The API waits half a minute for a request.
+            if (port != Port.API) {
+                SILENT.add(admitted(port).send(Arrays.copyOf(port.request(), 7)));
+            }
         }
     }
 
@@ -157,10 +166,15 @@ class StrangersTest {
     }
 
     @Test
-    void aValidCertificateOfNoUserGetsNoLock() {
+    void aValidCertificateOfNoUserGetsNoLock() throws Exception {
         try (RaftLockClient guest = node.client("guest").build()) {
             assertThatThrownBy(() -> guest.lock("ops/held").acquire())
                     .hasMessageContaining("\"guest\", who is no user of the cluster");
+        }
+        try (RawCaller guest = node.call(Port.API, files.user("guest"))) {
+            assertThat(guest.send(RawCaller.http("GET /v1/lock?name=ops/held", "")).readHttp())
+                    .startsWith("HTTP/1.1 40")
+                    .contains("who is no user of the cluster");
         }
         assertThat(audit.lines()).anyMatch(line -> line.startsWith("denied guest from /127.0.0.1"));
     }
@@ -178,12 +192,11 @@ class StrangersTest {
                 // From now on, no timer closes the connection.
                 caller.send(port.request()).readFrame();
                 assertThat(caller.send(start).readToEnd()).isEmpty();
+            } else if (port.isHttp()) {
+                assertThat(caller.send(start).readHttp()).startsWith("HTTP/1.1 413");
             } else {
                 assertThat(caller.send(start).readToEnd())
-                        .contains(
-                                port.isHttp()
-                                        ? "HTTP/1.1 413"
-                                        : "a frame has more than 65536 bytes");
+                        .contains("a frame has more than 65536 bytes");
             }
         }
     }
@@ -219,12 +232,38 @@ class StrangersTest {
             } while (sentBytes.get() > seenBytes);
 
             assertThat(seenBytes).isLessThan(mostBytes);
-            assertThat(Memory.usedBytes() - before).isLessThan(32 << 20);
+            assertThat(Memory.usedBytes() - before).isLessThan(mostBytes);
             bystander.requireUndisturbed();
         }
     }
 
-    /** To the node, a machine that is gone looks the same. */
+    /**
+     * That is what ends a half-open connection. The table has the timer in hundredths of a second.
+     */
+    @ParameterizedTest
+    @EnumSource
+    @EnabledOnOs(OS.LINUX)
+    void theKernelProbesAConnectionAfterTenSilentSeconds(Port port) throws Exception {
+        try (RawCaller caller = admitted(port).send(port.request())) {
+            Pattern probed =
+                    Pattern.compile(
+                            ":%04X \\w+:%04X 01 \\S+ 02:00000[0-3]"
+                                    .formatted(
+                                            caller.socket().getPort(),
+                                            caller.socket().getLocalPort()));
+
+            Await.until(
+                    "the node's end has a keep-alive timer",
+                    Patience.LONG,
+                    () ->
+                            Stream.of("tcp", "tcp6")
+                                    .map(table -> new File("/proc/net", table))
+                                    .filter(File::exists)
+                                    .map(Assertions::contentOf)
+                                    .anyMatch(probed.asPredicate()));
+        }
+    }
+
     @Test
     @Order(Integer.MAX_VALUE)
     void callersThatFallSilentBeforeInOrAfterTheHandshakeAreDisconnected() throws IOException {

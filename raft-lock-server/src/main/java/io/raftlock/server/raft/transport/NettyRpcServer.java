@@ -51,7 +51,7 @@ public final class NettyRpcServer implements RpcServer {
     private static final int LOOPS = 8;
 
     private static final WriteBufferWaterMark UNREAD_ANSWERS =
-            new WriteBufferWaterMark(1 << 20, 4 << 20);
+            new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final Endpoint bind;
     private final TransportSecurity security;
