@@ -40,13 +40,23 @@ final class Cluster {
 
     /** Returns a client that knows the nodes, the user, and how to encrypt. */
     RaftLockClient.Builder client() {
+        RaftLockClient.Builder builder = plainClient();
+        targets().tls().ifPresent(builder::tls);
+        return builder;
+    }
+
+    /** Whether nodes may be asked without TLS if they do not speak it yet. */
+    boolean isTlsOptional() {
+        return targets().isTlsOptional();
+    }
+
+    RaftLockClient.Builder plainClient() {
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(
                                 addresses().stream()
                                         .map(HostPort::toString)
                                         .toArray(String[]::new));
-        targets().tls().ifPresent(builder::tls);
         Login login = UserOptions.loginOf(user);
         return login == null
                 ? builder

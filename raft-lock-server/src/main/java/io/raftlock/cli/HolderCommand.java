@@ -1,7 +1,6 @@
 package io.raftlock.cli;
 
 import io.raftlock.client.ClusterUnavailableException;
-import io.raftlock.client.Credentials;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockDetails;
 import io.raftlock.client.LockInfo;
@@ -9,25 +8,17 @@ import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LockUser;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
-import io.raftlock.client.TlsOptions;
-import io.raftlock.protocol.Login;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
 
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -43,25 +34,20 @@ import java.util.concurrent.Callable;
 final class HolderCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    @Spec private @Nullable CommandSpec spec;
+    @Mixin private Cluster cluster = new Cluster();
 
-    @Mixin private @Nullable Targets targets;
-
-    @ArgGroup(exclusive = false)
-    private @Nullable UserOptions user;
+    @Mixin private Output output = new Output();
 
     @Parameters(paramLabel = "LOCK", description = "Name of the lock.")
     private String name = "";
 
     @Override
-    public Integer call() {
-        Targets nodes = Objects.requireNonNull(targets);
-        Optional<TlsOptions> tls = nodes.tls();
+    public Integer call() throws InterruptedException {
         try {
-            return show(nodes, tls);
+            return output.isJson() ? showJson() : show(cluster.client());
         } catch (ClusterUnavailableException unavailable) {
-            return tls.isPresent() && nodes.isTlsOptional()
-                    ? showWithoutTls(nodes)
+            return cluster.isTlsOptional()
+                    ? showWithoutTls()
                     : fail(unavailable, ExitCode.NO_LEADER);
         } catch (LockRefusedException | IllegalArgumentException wrong) {
             return fail(wrong, ExitCode.CANNOT_START);
@@ -69,40 +55,30 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     /** Not all nodes speak TLS yet. */
-    private int showWithoutTls(Targets nodes) {
+    private int showWithoutTls() {
         try {
-            return show(nodes, Optional.empty());
+            return show(cluster.plainClient());
         } catch (ClusterUnavailableException unavailable) {
             return fail(unavailable, ExitCode.NO_LEADER);
         }
     }
 
-    private int show(Targets nodes, Optional<TlsOptions> tls) {
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        RaftLockClient.Builder builder =
-                RaftLockClient.builder()
-                        .endpoints(
-                                nodes.resolve().stream()
-                                        .map(endpoint -> endpoint.address().toString())
-                                        .toArray(String[]::new))
-                        .requestTimeout(TIMEOUT);
-        tls.ifPresent(builder::tls);
-        Login login = UserOptions.loginOf(user);
-        if (login != null) {
-            builder.credentials(new Credentials(login.user(), login.secret()));
+    private int showJson() throws InterruptedException {
+        try (LeaderCalls leader = cluster.leader()) {
+            output.printIfJson(LockView.ask(leader, cluster.adminSecretIfAny(), name).json());
         }
-        try (RaftLockClient client = builder.build()) {
-            show(client, out);
+        return ExitCode.OK;
+    }
+
+    private int show(RaftLockClient.Builder builder) {
+        try (RaftLockClient client = builder.requestTimeout(TIMEOUT).build()) {
+            show(client, output.out());
         }
-        out.flush();
         return ExitCode.OK;
     }
 
     private int fail(RuntimeException why, int code) {
-        Objects.requireNonNull(spec)
-                .commandLine()
-                .getErr()
-                .println("raft-lock: " + why.getMessage());
+        output.err().println("raft-lock: " + why.getMessage());
         return code;
     }
 

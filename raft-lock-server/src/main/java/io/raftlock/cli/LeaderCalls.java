@@ -66,7 +66,7 @@ final class LeaderCalls implements AutoCloseable {
                     obstacles.put(node, isNamed ? "does not lead" : "knows no leader");
                 } else if (answer instanceof Response.Unknown unknown) {
                     obstacles.put(node, unknown.message());
-                } else if (isBusy(answer)) {
+                } else if (isRefused(answer, ErrorCode.BUSY)) {
                     obstacles.put(node, "is busy");
                 } else {
                     next.addFirst(node);
@@ -120,7 +120,7 @@ final class LeaderCalls implements AutoCloseable {
         return true;
     }
 
-    private static boolean isBusy(Response answer) {
-        return answer instanceof Response.Refused refused && refused.code() == ErrorCode.BUSY;
+    static boolean isRefused(Response answer, ErrorCode code) {
+        return answer instanceof Response.Refused refused && refused.code() == code;
     }
 }

@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.json.ClusterJson;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.Response.Member;
 
@@ -27,14 +28,7 @@ record MemberList(NamedMembers members) {
     ObjectNode json() {
         ObjectNode root = JsonText.object();
         root.put("version", members.version());
-        root.putArray("members");
-        for (Member member : members.entries()) {
-            ObjectNode node = root.withArray("members").addObject();
-            node.put("id", member.addresses().id());
-            node.put("raft", member.addresses().raft());
-            node.put("client", member.addresses().client());
-            node.put("state", member.state().name());
-        }
+        root.set("members", ClusterJson.members(members.entries()));
         return root;
     }
 }

@@ -30,13 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
  * Sends requests to nodes, each on a connection of its own: a node of an older version closes it at
- * a request that it does not know. For use by any thread.
+ * a request that it does not know. Only inspections, which come in long series, use a connection
+ * again. For use by any thread.
  */
 final class NodeCalls implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -45,6 +49,7 @@ final class NodeCalls implements AutoCloseable {
     private final @Nullable Login login;
     private final @Nullable TlsClient tls;
     private final boolean isTlsOptional;
+    private final Map<HostPort, Conversation> idle = new ConcurrentHashMap<>();
 
     /** Asks as nobody in particular, and without TLS. */
     NodeCalls() {
@@ -81,6 +86,29 @@ final class NodeCalls implements AutoCloseable {
 
     private CompletableFuture<Response> send(
             HostPort node, Request request, Duration timeout, @Nullable TlsClient with) {
+        boolean isKept = request instanceof Request.Inspection;
+        Conversation kept = isKept ? idle.remove(node) : null;
+        Conversation conversation =
+                kept != null && kept.channel().isActive()
+                        ? kept.again(request)
+                        : connect(node, request, timeout, with);
+        return conversation
+                .answer
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete(
+                        (answer, failure) -> {
+                            boolean isUsable =
+                                    isKept
+                                            && failure == null
+                                            && !(answer instanceof Response.Refused);
+                            if (!isUsable || idle.putIfAbsent(node, conversation) != null) {
+                                conversation.channel().close();
+                            }
+                        });
+    }
+
+    private Conversation connect(
+            HostPort node, Request request, Duration timeout, @Nullable TlsClient with) {
         Conversation conversation = new Conversation(request, login);
         ChannelFuture connected =
                 new Bootstrap()
@@ -106,10 +134,8 @@ final class NodeCalls implements AutoCloseable {
                         conversation.answer.completeExceptionally(done.cause());
                     }
                 });
-        return conversation
-                .answer
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((answer, never) -> connected.channel().close());
+        conversation.channel = connected.channel();
+        return conversation;
     }
 
     private static SslHandler handler(
@@ -155,11 +181,31 @@ final class NodeCalls implements AutoCloseable {
 
         private final Request request;
         private final @Nullable Login login;
-        private final CompletableFuture<Response> answer = new CompletableFuture<>();
+        private volatile CompletableFuture<Response> answer = new CompletableFuture<>();
+        private volatile @Nullable Channel channel;
 
         Conversation(Request request, @Nullable Login login) {
             this.request = request;
             this.login = login;
+        }
+
+        Channel channel() {
+            return Objects.requireNonNull(channel);
+        }
+
+        /** Sends another request, once the last one is answered. */
+        Conversation again(Request next) {
+            answer = new CompletableFuture<>();
+            channel()
+                    .writeAndFlush(
+                            new RequestFrame(ProtocolLimits.DEFAULT_GROUP, REQUEST_CALL, next))
+                    .addListener(
+                            sent -> {
+                                if (!sent.isSuccess()) {
+                                    fail("the connection was closed");
+                                }
+                            });
+            return this;
         }
 
         @Override

@@ -46,6 +46,11 @@ final class Output {
         return isJson ? err() : out();
     }
 
+    /** Flushes, and tells whether the output takes no more, as after {@code | head}. */
+    boolean isClosed() {
+        return out().checkError() || System.out.checkError();
+    }
+
     PrintWriter out() {
         return Objects.requireNonNull(spec).commandLine().getOut();
     }

@@ -8,14 +8,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
@@ -35,12 +33,9 @@ final class StatusCommand implements Callable<Integer> {
     /** Between two requests to a node. */
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    @Spec private @Nullable CommandSpec spec;
+    @Mixin private Output output = new Output();
 
     @Mixin private @Nullable Targets targets;
-
-    @Option(names = "--json", description = "Print JSON instead of a table.")
-    private boolean json;
 
     @Option(
             names = "--wait",
@@ -62,15 +57,18 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        StatusReport report = ask(Objects.requireNonNull(targets));
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        if (json) {
-            out.println(StatusJson.render(report));
-        } else {
-            StatusText.render(report).forEach(out::println);
+        Targets nodes = Objects.requireNonNull(targets);
+        List<Endpoint> endpoints = nodes.resolve();
+        try (StatusProbe probe = new StatusProbe(nodes.calls())) {
+            StatusReport report = ask(probe, endpoints);
+            Map<String, String> exposures = probe.exposures(report);
+            output.print(StatusJson.render(report, exposures), StatusText.render(report));
+            exposures.forEach(this::warn);
+            return exitCode(report);
         }
-        out.flush();
-        warnOfExposure(report);
+    }
+
+    private static int exitCode(StatusReport report) {
         if (!report.differences().isEmpty()) {
             return ExitCode.REPLICAS_DIFFER;
         }
@@ -81,29 +79,18 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     /** Not on the standard output, which programs read. */
-    private void warnOfExposure(StatusReport report) {
-        List<String> exposed = report.reachedByOthers();
-        if (!exposed.isEmpty() && Objects.requireNonNull(targets).isExposureUnmeant()) {
-            Objects.requireNonNull(spec)
-                    .commandLine()
-                    .getErr()
-                    .printf(
-                            "insecure: %s take connections from other machines without TLS: see"
-                                    + " docs/security.md%n",
-                            String.join(", ", exposed));
-        }
+    private void warn(String node, String exposure) {
+        output.err().printf("insecure: %s %s: see docs/security.md%n", node, exposure);
     }
 
-    private StatusReport ask(Targets nodes) throws InterruptedException {
-        List<Endpoint> endpoints = nodes.resolve();
+    private StatusReport ask(StatusProbe probe, List<Endpoint> endpoints)
+            throws InterruptedException {
         long startNanos = System.nanoTime();
-        try (StatusProbe probe = new StatusProbe(nodes.calls())) {
-            StatusReport report = probe.ask(endpoints);
-            while (report.leader().isEmpty() && System.nanoTime() - startNanos < wait.toNanos()) {
-                Thread.sleep(PAUSE.toMillis());
-                report = probe.ask(endpoints);
-            }
-            return report;
+        StatusReport report = probe.ask(endpoints);
+        while (report.leader().isEmpty() && System.nanoTime() - startNanos < wait.toNanos()) {
+            Thread.sleep(PAUSE.toMillis());
+            report = probe.ask(endpoints);
         }
+        return report;
     }
 }

@@ -4,24 +4,29 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Response.NodeStatus;
 
+import java.util.Map;
+
 /** Renders a report as JSON, for programs. */
 final class StatusJson {
 
     private StatusJson() {}
 
-    static String render(StatusReport report) {
+    static ObjectNode render(StatusReport report, Map<String, String> exposures) {
         ObjectNode root = JsonText.object();
         LoggedMembers membership = report.membership();
         root.put("leader", report.leader().map(Leader::id).orElse(null));
         for (Answer answer : report.answers()) {
             ObjectNode node = root.withArray("nodes").addObject();
             write(answer, node);
+            if (exposures.containsKey(answer.name())) {
+                node.put("insecure", exposures.get(answer.name()));
+            }
             membership.includes(answer).ifPresent(isMember -> node.put("member", isMember));
             membership.stateOf(answer).ifPresent(state -> node.put("state", state.name()));
         }
         membership.ofLeader().forEach(root.putArray("members")::add);
         report.differences().forEach(root.putArray("differences")::add);
-        return JsonText.indented(root);
+        return root;
     }
 
     private static void write(Answer answer, ObjectNode node) {

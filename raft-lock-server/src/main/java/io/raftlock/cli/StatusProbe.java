@@ -7,7 +7,9 @@ import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeStatus;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +38,20 @@ final class StatusProbe implements AutoCloseable {
             unasked = report.membership().unasked();
         }
         return report.withoutFormerMembers();
+    }
+
+    /** Returns, by their ids, what the nodes that are open to strangers say about it. */
+    Map<String, String> exposures(StatusReport report) {
+        Map<String, String> exposures = new LinkedHashMap<>();
+        for (Answer node : report.answers()) {
+            if (node instanceof Answer.Up) {
+                askForMore(node.endpoint(), new Request.DescribeExposure(), Response.Exposure.class)
+                        .join()
+                        .filter(exposure -> !exposure.text().isEmpty())
+                        .ifPresent(exposure -> exposures.put(node.name(), exposure.text()));
+            }
+        }
+        return exposures;
     }
 
     NodeCalls calls() {

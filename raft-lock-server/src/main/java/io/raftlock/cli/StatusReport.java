@@ -47,15 +47,6 @@ record StatusReport(List<Answer> answers) {
                 .toList();
     }
 
-    /** Returns the nodes that answer at addresses that other machines reach. */
-    List<String> reachedByOthers() {
-        return answers.stream()
-                .filter(Answer.Up.class::isInstance)
-                .filter(node -> !node.endpoint().address().isLoopback())
-                .map(Answer::name)
-                .toList();
-    }
-
     /**
      * Returns the leader of the highest term that any node knows, if it answers that it leads and
      * is ready. If it was not asked, the answer of a follower will do.

@@ -149,13 +149,6 @@ final class Targets {
         return configuredTls().filter(tls -> tls.mode() == Tls.Mode.OPTIONAL).isPresent();
     }
 
-    /** Whether the nodes are asked without TLS, and no configuration says that this is meant. */
-    boolean isExposureUnmeant() {
-
-        return !isEncrypted()
-                && config().filter(found -> ConfigLoader.loadInsecure(found.file())).isEmpty();
-    }
-
     private @Nullable Path trusted() {
         return authority == null ? configuredTls().map(Tls::authority).orElse(null) : authority;
     }

@@ -10,6 +10,8 @@ final class TextTable {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final Collection<String> numeric;
+    private final int[] widths;
+    private boolean isHeaderDrained;
 
     /**
      * @param numeric titles of the columns that are aligned to the right
@@ -17,6 +19,7 @@ final class TextTable {
     TextTable(List<String> header, Collection<String> numeric) {
         this.numeric = numeric;
         rows.add(header);
+        widths = new int[header.size()];
     }
 
     /** Adds a row. If it has fewer cells than the header, the last may be wider than its column. */
@@ -25,23 +28,35 @@ final class TextTable {
     }
 
     List<String> lines() {
-        int[] widths = widths();
-        return rows.stream().map(row -> line(row, widths)).toList();
+        widen();
+        return rows.stream().map(this::line).toList();
     }
 
-    private int[] widths() {
+    /**
+     * Returns the lines that are new since the last call, and forgets them. Columns never narrow.
+     */
+    List<String> drain() {
+        if (rows.size() == 1) {
+            return List.of();
+        }
+        List<String> lines = lines().subList(isHeaderDrained ? 1 : 0, rows.size());
+        isHeaderDrained = true;
+        rows.subList(1, rows.size()).clear();
+        return lines;
+    }
+
+    private void widen() {
         int columns = rows.get(0).size();
-        int[] widths = new int[columns];
+
         for (List<String> row : rows) {
             int aligned = row.size() < columns ? row.size() - 1 : columns;
             for (int at = 0; at < aligned; at++) {
                 widths[at] = Math.max(widths[at], row.get(at).length());
             }
         }
-        return widths;
     }
 
-    private String line(List<String> row, int[] widths) {
+    private String line(List<String> row) {
         StringBuilder line = new StringBuilder();
         for (int at = 0; at < row.size(); at++) {
             String cell = row.get(at);

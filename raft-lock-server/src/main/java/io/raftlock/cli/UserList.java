@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.json.ClusterJson;
 import io.raftlock.protocol.Response.User;
 import io.raftlock.protocol.Right;
 import io.raftlock.server.config.PrintableText;
@@ -31,13 +32,7 @@ record UserList(List<User> users) {
             ObjectNode node = root.withArray("users").addObject();
             node.put("name", user.name());
             node.put("shows", shown(user));
-            node.putArray("rights");
-            for (Right right : user.rights()) {
-                node.withArray("rights")
-                        .addObject()
-                        .put("right", name(right))
-                        .put("prefix", right.prefix());
-            }
+            node.set("rights", ClusterJson.rights(user.rights()));
         }
         return root;
     }

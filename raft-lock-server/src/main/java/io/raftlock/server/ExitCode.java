@@ -23,7 +23,10 @@ public final class ExitCode {
     /** {@code server}: the node was removed from its cluster. Starting it again does not help. */
     public static final int REMOVED = 7;
 
-    /** {@code members}: the change goes on, but was not finished in the time to wait for it. */
+    /**
+     * {@code members}, {@code release}, {@code transfer}: the change has begun, but was not
+     * finished in the time to wait for it.
+     */
     public static final int NOT_FINISHED = 8;
 
     /** {@code run}: the cluster does not answer, so the command was not run. */
@@ -37,6 +40,9 @@ public final class ExitCode {
 
     /** {@code run}: the command could not keep the lock, and may not have finished its work. */
     public static final int LOCK_LOST = 76;
+
+    /** The standard output took no more. Shells report the same for a program that SIGPIPE ends. */
+    public static final int OUTPUT_CLOSED = 141;
 
     private ExitCode() {}
 }

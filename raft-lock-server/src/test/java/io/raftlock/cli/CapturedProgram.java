@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.raftlock.server.Patience;
+
 import picocli.CommandLine;
 
 import java.io.IOException;
@@ -11,6 +13,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The program in this process, with what it has printed. */
 final class CapturedProgram {
@@ -32,6 +36,13 @@ final class CapturedProgram {
         main.setOut(new PrintWriter(out, true));
         main.setErr(new PrintWriter(err, true));
         return main.execute(args);
+    }
+
+    /** Runs it on a thread of its own. */
+    CompletableFuture<Integer> start(String... args) {
+        return CompletableFuture.supplyAsync(
+                        () -> run(args), task -> new Thread(task, "program").start())
+                .orTimeout(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     String out() {

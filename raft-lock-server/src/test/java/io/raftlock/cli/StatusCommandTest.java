@@ -54,6 +54,24 @@ class StatusCommandTest {
     }
 
     @Test
+    void aNodeThatIsOpenToStrangersIsWarnedOf() throws IOException {
+        try (ScriptedNode node =
+                new ScriptedNode(
+                        request ->
+                                Optional.of(
+                                        switch (request.kind()) {
+                                            case HELLO -> new Response.Welcome(2, "n1");
+                                            case DESCRIBE_EXPOSURE ->
+                                                    new Response.Exposure("has no users");
+                                            default -> status("n1", "LEADER");
+                                        }))) {
+            assertThat(program.run("status", "--json", "--endpoints", node.address())).isZero();
+            assertThat(program.err()).startsWith("insecure: n1 has no users");
+            assertThat(program.json().at("/nodes/0/insecure").asText()).isEqualTo("has no users");
+        }
+    }
+
+    @Test
     void statusOfALeaderIsASuccess() {
         try (ScriptedNode leader = ScriptedNode.withAnswer(status("n1", "LEADER"));
                 ScriptedNode follower = ScriptedNode.withAnswer(status("n2", "FOLLOWER"))) {

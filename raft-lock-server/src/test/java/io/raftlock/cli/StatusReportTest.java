@@ -11,6 +11,7 @@ import io.raftlock.server.config.HostPort;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 class StatusReportTest {
@@ -40,18 +41,6 @@ class StatusReportTest {
                                 + "      2        1",
                         "n3    10.0.0.3:7403   UNREACHABLE: no answer within 2000 ms",
                         "leader: n2, term 12, 2 of 3 nodes answer");
-    }
-
-    @Test
-    void nodesThatOtherMachinesReachAreKnownByTheirAddresses() {
-        StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "FOLLOWER", 3, "n3", 5, "aa", 0),
-                                new Answer.Down(N2, "unknown host"),
-                                up(N3, "LEADER", 3, "n3", 5, "aa", 0)));
-
-        assertThat(report.reachedByOthers()).containsExactly("n3");
     }
 
     @Test
@@ -126,7 +115,7 @@ class StatusReportTest {
                                 up(N1, "LEADER", 12, "n1", 7, "a1", 3),
                                 new Answer.Down(N2, "connection refused")));
 
-        assertThat(StatusJson.render(report))
+        assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .isEqualToIgnoringWhitespace(
                         """
                         {
@@ -189,7 +178,7 @@ class StatusReportTest {
         assertThat(StatusText.render(report))
                 .last()
                 .isEqualTo("the log has a member at 10.0.0.9:7101, which the configuration lacks");
-        assertThat(StatusJson.render(report))
+        assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .contains("\"member\" : true", "\"member\" : false")
                 .contains("\"members\" : [ \"10.0.0.1:7101\", \"10.0.0.9:7101\" ]");
     }
@@ -211,7 +200,8 @@ class StatusReportTest {
                                 + "      2        1",
                         "n3 waits to be added: raft-lock members add n3 --raft 10.0.0.3:7101"
                                 + " --client 10.0.0.3:7403");
-        assertThat(StatusJson.render(report)).contains("\"state\" : \"JOINING\"");
+        assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
+                .contains("\"state\" : \"JOINING\"");
     }
 
     private static Answer withMembers(Answer answer) {

@@ -1,0 +1,64 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.PrintableText;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Ends the session of a client. */
+@Command(
+        name = "end-session",
+        description = {
+            "Ends a session, which frees all its locks at once.",
+            "For a client that is dead. One that lives gets no time to stop: prefer \"release\" for it."
+        },
+        footer = "  raft-lock end-session 7f000 --reason 'host3 is switched off'",
+        mixinStandardHelpOptions = true)
+final class EndSessionCommand extends LeaderCommand {
+    @Parameters(paramLabel = "SESSION", description = "Its id, as \"sessions\" shows it.")
+    private String id = "";
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit log.")
+    private String reason = "";
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        SessionId session = session();
+        Response answer =
+                leader.ask(
+                        new Request.EndSession(
+                                cluster.adminSecret(),
+                                session,
+                                fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES)));
+        ObjectNode json = JsonText.object().put("session", session.toString());
+        if (LeaderCalls.isRefused(answer, ErrorCode.SESSION_EXPIRED)) {
+            output.print(
+                    json.put("outcome", "unchanged"),
+                    "nothing to do: there is no session " + session);
+        } else {
+            LeaderCalls.expect(answer, Response.SessionClosed.class);
+            output.print(json.put("outcome", "done"), "ended session " + session);
+        }
+        return ExitCode.OK;
+    }
+
+    private SessionId session() {
+        try {
+            return new SessionId(Long.parseUnsignedLong(id, 16));
+        } catch (NumberFormatException wrong) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "found %s, expected an id such as 7f000: \"raft-lock sessions\" lists them"
+                            .formatted(PrintableText.quoted(id)));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.LockSummary;
+import io.raftlock.server.config.PrintableText;
+
+import java.time.Duration;
+
+/** Words for those who hold locks or wait for them. What clients have chosen is quoted. */
+final class LockText {
+    static final String NONE = "-";
+
+    private LockText() {}
+
+    static String name(LockName name) {
+        return PrintableText.quoted(name.value());
+    }
+
+    static String client(ClientMetadata client) {
+        return (client.name().isEmpty() ? "" : PrintableText.quoted(client.name()) + " ")
+                + "pid "
+                + client.pid()
+                + " on "
+                + PrintableText.quoted(client.host());
+    }
+
+    static boolean isReservation(LockParty party) {
+        return party.session().value() == 0;
+    }
+
+    static String party(LockParty party) {
+        return isReservation(party)
+                ? "a reservation"
+                : client(party.client()) + " (session " + party.session() + ")";
+    }
+
+    /** Names the oldest holder, and counts the others. */
+    static String holders(LockSummary lock) {
+        if (lock.holders().isEmpty()) {
+            return "nobody";
+        }
+        int others = lock.holderCount() - 1;
+        return party(lock.holders().get(0)) + (others == 0 ? "" : " and " + others + " more");
+    }
+
+    static String heldFor(LockParty holder, long clockMillis) {
+        return holder.sinceMillis() == 0 ? NONE : time(clockMillis - holder.sinceMillis());
+    }
+
+    static String left(LockParty holder, long clockMillis) {
+        return holder.untilMillis() == 0 ? NONE : time(holder.untilMillis() - clockMillis);
+    }
+
+    /** Returns a time in its two largest units. */
+    static String time(long millis) {
+        Duration time = Duration.ofMillis(Math.max(0, millis));
+        if (time.toDays() > 0) {
+            return time.toDays() + "d" + time.toHoursPart() + "h";
+        }
+        if (time.toHours() > 0) {
+            return time.toHours() + "h" + time.toMinutesPart() + "m";
+        }
+        return time.toMinutes() > 0
+                ? time.toMinutes() + "m" + time.toSecondsPart() + "s"
+                : time.toSeconds() + "." + time.toMillisPart() / 100 + "s";
+    }
+}

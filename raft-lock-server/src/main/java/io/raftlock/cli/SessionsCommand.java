@@ -1,0 +1,62 @@
+package io.raftlock.cli;
+
+import io.raftlock.json.SessionJson;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionSummary;
+import io.raftlock.server.config.PrintableText;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.util.List;
+
+/** Lists the sessions. */
+@Command(
+        name = "sessions",
+        description = {
+            "Lists the sessions of clients, the oldest first.",
+            "A session ends when it has been SILENT for its TTL."
+        },
+        footer = {
+            "  raft-lock sessions",
+            "  raft-lock sessions --json | jq '.sessions[] | select(.holds > 0)'"
+        },
+        mixinStandardHelpOptions = true)
+final class SessionsCommand extends LeaderCommand {
+    @Mixin private Listing listing = new Listing();
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        String secret = cluster.adminSecretIfAny();
+        TextTable table =
+                new TextTable(
+                        List.of("SESSION", "USER", "TTL", "SILENT", "HOLDS", "WAITS", "CLIENT"),
+                        List.of("TTL", "SILENT", "HOLDS", "WAITS"));
+        return listing.print(
+                "sessions",
+                table,
+                (cursor, most) -> page(leader, new Request.ListSessions(secret, cursor, most)),
+                output);
+    }
+
+    private static Listing.Page<SessionSummary> page(LeaderCalls leader, Request request)
+            throws InterruptedException {
+        Response.Sessions page = leader.ask(request, Response.Sessions.class);
+        return new Listing.Page<>(
+                page.sessions(), page.cursor(), SessionJson::session, SessionsCommand::row);
+    }
+
+    private static List<String> row(SessionSummary session) {
+        return List.of(
+                session.id().toString(),
+                PrintableText.quoted(session.user()),
+                LockText.time(session.ttlMillis()),
+                session.silentMillis() == SessionSummary.NOT_HEARD
+                        ? LockText.NONE
+                        : LockText.time(session.silentMillis()),
+                Integer.toString(session.holds()),
+                Integer.toString(session.waits()),
+                LockText.client(session.client()));
+    }
+}

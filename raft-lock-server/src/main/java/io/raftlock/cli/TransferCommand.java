@@ -1,0 +1,71 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.MemberAddresses;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Transfers leadership, and waits until the successor leads. */
+@Command(
+        name = "transfer",
+        description = {"Makes another member the leader.", "Sessions and locks stay."},
+        footer = {"  raft-lock transfer", "  raft-lock transfer n2"},
+        mixinStandardHelpOptions = true)
+final class TransferCommand extends LeaderCommand {
+
+    @Parameters(
+            paramLabel = "ID",
+            arity = "0..1",
+            description = "The member that is to lead. Default: the leader chooses.")
+    private String successor = "";
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        String secret = cluster.adminSecret();
+        Request transfer =
+                new Request.TransferLeadership(
+                        secret, fitting("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
+        String before = leaderId(leader, secret);
+        if (before.equals(successor)) {
+            print("unchanged", before, "nothing to do: " + before + " leads already");
+            return ExitCode.OK;
+        }
+        // Answered when the successor leads.
+        leader.ask(transfer, Response.Done.class);
+        String now = leaderId(leader, secret);
+        if (successor.isEmpty() ? now.equals(before) : !now.equals(successor)) {
+            print(
+                    "unfinished",
+                    now,
+                    now
+                            + " leads, as the successor has not kept the lead: see \"raft-lock status\"");
+            return ExitCode.NOT_FINISHED;
+        }
+        print("done", now, now + " leads now, instead of " + before);
+        return ExitCode.OK;
+    }
+
+    /** Not by the status, for which a node sums up its whole state. */
+    private static String leaderId(LeaderCalls leader, String secret) throws InterruptedException {
+        // Only the leader answers the first request, and the others go to the same node.
+        leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
+        String own = leader.ask(new Request.Members(), Response.Members.class).ownAddress();
+        return leader
+                .ask(new Request.DescribeMembership(), Response.Membership.class)
+                .members()
+                .stream()
+                .map(Response.Member::addresses)
+                .filter(member -> member.raft().equals(own))
+                .map(MemberAddresses::id)
+                .findFirst()
+                .orElse(own);
+    }
+
+    private void print(String outcome, String leader, String text) {
+        output.print(JsonText.object().put("outcome", outcome).put("leader", leader), text);
+    }
+}

@@ -1,0 +1,116 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.LockSummary;
+import io.raftlock.protocol.SessionId;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Draws who waits for whom. Its nodes are locks and sessions. */
+record WaitGraph(List<LockSummary> locks) {
+    /**
+     * Returns trees: below a lock are its waiters, and below a waiter the locks that it holds. Each
+     * lock is drawn once.
+     */
+    List<String> text() {
+        if (locks.isEmpty()) {
+            return List.of("nobody waits");
+        }
+        Set<SessionId> waiting =
+                locks.stream()
+                        .flatMap(lock -> lock.waiters().stream())
+                        .map(LockParty::session)
+                        .collect(Collectors.toSet());
+        Set<LockName> drawn = new HashSet<>();
+        List<String> lines = new ArrayList<>();
+        // Holders that wait for nothing come first: they hold up the rest. Then only cycles are
+        // left.
+        List<LockSummary> roots = new ArrayList<>(locks);
+        roots.sort(Comparator.comparing(lock -> isHeldBy(lock, waiting)));
+        for (LockSummary root : roots) {
+            if (!drawn.contains(root.name())) {
+                lines.addAll(tree(root, drawn));
+            }
+        }
+        return lines;
+    }
+
+    private static boolean isHeldBy(LockSummary lock, Set<SessionId> sessions) {
+        return lock.holders().stream().map(LockParty::session).anyMatch(sessions::contains);
+    }
+
+    private List<String> tree(LockSummary lock, Set<LockName> drawn) {
+        if (!drawn.add(lock.name())) {
+            return List.of(LockText.name(lock.name()) + " (see above)");
+        }
+        List<List<String>> branches = new ArrayList<>();
+        for (LockParty waiter : lock.waiters()) {
+            List<List<String>> held = new ArrayList<>();
+            // Threads of one client often wait for each other, which leads nowhere new.
+            Set<SessionId> session = Set.of(waiter.session());
+            if (!isHeldBy(lock, session)) {
+                for (LockSummary other : locks) {
+                    if (isHeldBy(other, session)) {
+                        held.add(tree(other, drawn));
+                    }
+                }
+            }
+            branches.add(
+                    join(
+                            LockText.party(waiter)
+                                    + (held.isEmpty() ? " waits" : " waits, and holds"),
+                            held));
+        }
+        int unlisted = lock.waiterCount() - lock.waiters().size();
+        if (unlisted > 0) {
+            branches.add(List.of("and " + unlisted + " more"));
+        }
+        return join(LockText.name(lock.name()) + " held by " + LockText.holders(lock), branches);
+    }
+
+    private static List<String> join(String root, List<List<String>> branches) {
+        List<String> lines = new ArrayList<>(List.of(root));
+        for (int at = 0; at < branches.size(); at++) {
+            boolean isLast = at == branches.size() - 1;
+            List<String> branch = branches.get(at);
+            lines.add((isLast ? "`- " : "|- ") + branch.get(0));
+            branch.stream().skip(1).forEach(line -> lines.add((isLast ? "   " : "|  ") + line));
+        }
+        return lines;
+    }
+
+    /** Returns the graph for Graphviz. Arrows point to what is waited for. */
+    List<String> dot() {
+        List<String> lines = new ArrayList<>(List.of("digraph waits {", "  rankdir=LR;"));
+        for (LockSummary lock : locks) {
+            String box = dotId(LockText.name(lock.name()));
+            lines.add("  %s [shape=box];".formatted(box));
+            for (LockParty holder : lock.holders()) {
+                lines.add(
+                        "  %s -> %s [label=\"held by\"];"
+                                .formatted(box, dotId(LockText.party(holder))));
+            }
+            for (int at = 0; at < lock.waiters().size(); at++) {
+                lines.add(
+                        "  %s -> %s [label=\"waits %d of %d\", style=dashed];"
+                                .formatted(
+                                        dotId(LockText.party(lock.waiters().get(at))),
+                                        box,
+                                        at + 1,
+                                        lock.waiterCount()));
+            }
+        }
+        lines.add("}");
+        return lines;
+    }
+
+    private static String dotId(String text) {
+        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+    }
+}

@@ -1,0 +1,89 @@
+package io.raftlock.cli;
+
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.DurationText;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** Follows one lock. */
+@Command(
+        name = "watch",
+        description = {
+            "Prints a line whenever the holders or waiters of a lock have changed.",
+            "It asks at intervals, so it can miss holds that are shorter."
+        },
+        footer = {"  raft-lock watch orders/42", "  raft-lock watch nightly --until-free --json"},
+        mixinStandardHelpOptions = true)
+final class WatchCommand extends LeaderCommand {
+    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(10);
+
+    @Parameters(
+            paramLabel = "LOCK",
+            converter = LockNameConverter.class,
+            description = "Name of the lock.")
+    private String name = "";
+
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            converter = StatusCommand.TimeConverter.class,
+            description = "How often to ask (default: 200ms).")
+    private Duration interval = Duration.ofMillis(200);
+
+    @Option(names = "--until-free", description = "End when nobody holds the lock or waits for it.")
+    private boolean isUntilFree;
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--interval: found %s, expected at least %s"
+                            .formatted(
+                                    DurationText.format(interval),
+                                    DurationText.format(SHORTEST_INTERVAL)));
+        }
+        String secret = cluster.adminSecretIfAny();
+        LockView view = LockView.ask(leader, secret, name);
+        while (true) {
+            String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+            output.out()
+                    .println(
+                            output.isJson()
+                                    ? JsonText.line(view.json().put("time", time))
+                                    : time + "  " + view.sentence());
+            if (output.isClosed()) {
+                return ExitCode.OUTPUT_CLOSED;
+            }
+            if (isUntilFree && view.isFree()) {
+                return ExitCode.OK;
+            }
+            view = awaitChange(leader, secret, view);
+        }
+    }
+
+    /** Outlasts times without a leader, which is when people watch. */
+    private LockView awaitChange(LeaderCalls leader, String secret, LockView shown)
+            throws InterruptedException {
+        while (true) {
+            Thread.sleep(interval.toMillis());
+            try {
+                LockView now = LockView.ask(leader, secret, name);
+                if (!now.lock().equals(shown.lock())) {
+                    return now;
+                }
+            } catch (CommandException failure) {
+                if (failure.exitCode() != ExitCode.NO_LEADER) {
+                    throw failure;
+                }
+                output.err().println("raft-lock: " + failure.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.raftlock.cli;
+
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.Patience;
+import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.testkit.host.Await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of real nodes in this process. */
+final class LocalNodes implements AutoCloseable {
+    private final List<RaftLockServer> nodes = new ArrayList<>();
+    private final List<String> addresses;
+
+    /** Starts a node at each client address. */
+    LocalNodes(Path folder, List<String> addresses) throws Exception {
+        this(folder, addresses, addresses);
+    }
+
+    /**
+     * @param advertised where the nodes tell clients that they are
+     */
+    LocalNodes(Path folder, List<String> addresses, List<String> advertised) throws Exception {
+        this.addresses = addresses;
+        List<Callable<RaftLockServer>> starts = new ArrayList<>();
+        StringBuilder members = new StringBuilder("members:\n");
+        for (int at = 0; at < addresses.size(); at++) {
+            members.append(
+                    "  - {id: n%d, raft: '%s', client: '%s'}\n"
+                            .formatted(at + 1, TestPorts.unusedAddress(), advertised.get(at)));
+        }
+        for (int at = 0; at < addresses.size(); at++) {
+            String id = "n" + (at + 1);
+            String own =
+                    "node-id: %s\ndata-dir: %s\nclient-address: %s\n"
+                            .formatted(id, folder.resolve(id), addresses.get(at));
+            Path file =
+                    Files.writeString(
+                            folder.resolve(id + ".yaml"),
+                            own + "admin-secret: only for tests\n" + members);
+            starts.add(
+                    () ->
+                            RaftLockServer.start(
+                                    ConfigLoader.load(file),
+                                    (what, cause) -> {
+                                        throw new AssertionError(what, cause);
+                                    }));
+        }
+        // Each start waits for the others.
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<RaftLockServer> started :
+                    threads.invokeAll(starts, Patience.SECONDS, TimeUnit.SECONDS)) {
+                nodes.add(started.get());
+            }
+        } finally {
+            threads.shutdown();
+        }
+        Await.until("a leader", Patience.LONG, () -> operator().run("sessions") == 0);
+    }
+
+    String endpoints() {
+        return String.join(",", addresses);
+    }
+
+    /** Returns the program as somebody runs it who knows the nodes and their secret. */
+    CapturedProgram operator() {
+        return new CapturedProgram()
+                .with("RAFT_LOCK_ENDPOINTS", endpoints())
+                .with("RAFT_LOCK_ADMIN_SECRET", "only for tests");
+    }
+
+    RaftLockClient client(String name) {
+        return RaftLockClient.builder()
+                .endpoints(endpoints())
+                .clientName(name)
+                .sessionTtl(Patience.LONG)
+                .requestTimeout(Patience.LONG)
+                .build();
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(RaftLockServer::close);
+    }
+}

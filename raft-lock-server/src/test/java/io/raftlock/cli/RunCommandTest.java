@@ -1,0 +1,198 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.Patience;
+import io.raftlock.testkit.host.Await;
+import io.raftlock.testkit.host.Programs;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Real commands under locks of a real node. */
+class RunCommandTest {
+    @TempDir private static Path folder;
+    private static LocalNodes node;
+    private static RaftLockClient other;
+
+    private final CapturedProgram program = node.operator();
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new LocalNodes(folder, List.of(TestPorts.unusedAddress()));
+        other = node.client("other");
+    }
+
+    @AfterAll
+    static void stop() {
+        other.close();
+        node.close();
+    }
+
+    /** Runs a script, for which $0 is a file with the name of the lock. */
+    private CompletableFuture<Integer> script(String lock, String option, String script) {
+        return program.start(
+                "run", lock, option, "--", "sh", "-c", script, folder.resolve(lock).toString());
+    }
+
+    private static String awaitFile(String lock) throws IOException {
+        Path file = folder.resolve(lock);
+        Await.until("the script", Patience.LONG, () -> file.toFile().length() > 0);
+        return Files.readString(file).strip();
+    }
+
+    private static boolean runs(String pid) {
+        return ProcessHandle.of(Long.parseLong(pid)).filter(RunProcess::runs).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "exit 7, 7", "kill -9 $$, 137"})
+    void theExitCodeIsKeptAndTheLockFreed(String script, int code) {
+        assertThat(script("code", "--ttl=1m", script).join()).isEqualTo(code);
+        assertThat(program.err() + program.out()).isEmpty();
+        assertThat(other.describe("code")).isEmpty();
+    }
+
+    @Test
+    void theCommandGetsItsTokenAndItsArgumentsAsTyped() throws IOException {
+        Path file = Files.createFile(folder.resolve("token"));
+        String script = "echo \"$RAFT_LOCK_TOKEN|$RAFT_LOCK_NAME|$*\" > $0";
+        assertThat(
+                        program.run(
+                                "run",
+                                "token",
+                                "--json",
+                                "--min-hold=5m",
+                                "--",
+                                "sh",
+                                "-c",
+                                script,
+                                file.toString(),
+                                "@" + file,
+                                "--",
+                                "--help",
+                                "a  *"))
+                .isZero();
+        long token =
+                other.details("token").orElseThrow().holders().get(0).token().orElseThrow().value();
+        assertThat(awaitFile("token")).isEqualTo(token + "|token|@" + file + " -- --help a  *");
+        assertThat(program.err()).contains("\"token\":\"" + token + "\"", "\"exitCode\":0");
+    }
+
+    @Test
+    void theCommandRunsOnlyWhenTheLockIsFree() {
+        LockGrant held = other.lock("busy").acquire();
+        assertThat(script("busy", "--wait=0s", "touch $0").join()).isEqualTo(75);
+        assertThat(script("busy", "--wait=100ms", "touch $0").join()).isEqualTo(75);
+        assertThat(program.err()).contains("the command was not run, as \"busy\" is taken");
+        CompletableFuture<Integer> patient = script("busy", "--json", "touch $0");
+        awaitWaiter("busy");
+        assertThat(folder.resolve("busy")).doesNotExist();
+        held.release();
+        assertThat(patient.join()).isZero();
+        assertThat(folder.resolve("busy")).exists();
+    }
+
+    private static void awaitWaiter(String lock) {
+        Await.until(
+                "a waiter", Patience.LONG, () -> other.describe(lock).orElseThrow().waiters() == 1);
+    }
+
+    @Test
+    void whatIsLeftBehindEndsEvenInAnotherProcessGroup() throws IOException {
+        String script = "trap '' TERM; bash -c 'set -m; sleep 600 & echo $!' > $0";
+        assertThat(script("left", "--ttl=10s", script).join()).isZero();
+        assertThat(runs(awaitFile("left"))).isFalse();
+    }
+
+    @Test
+    void anOperatorsGraceBeginsWithSigterm() throws IOException {
+        // The grace is shorter than the usual margin, a tenth of the TTL.
+        CompletableFuture<Integer> run =
+                script(
+                        "asked",
+                        "--ttl=1h",
+                        "trap 'sleep 0.5; echo tidy > $0; exit 0' TERM; sleep 600 & echo up > $0; wait");
+        awaitFile("asked");
+        assertThat(
+                        node.operator()
+                                .run(
+                                        "release",
+                                        "asked",
+                                        "--force",
+                                        "--grace=1m",
+                                        "--reason=upgrade"))
+                .isZero();
+        assertThat(run.join()).isEqualTo(76);
+        assertThat(awaitFile("asked")).isEqualTo("tidy");
+        assertThat(program.err()).contains("an operator frees it for the reason \"upgrade\"");
+    }
+
+    @Test
+    void aCommandThatIgnoresTheGraceIsKilledBeforeTheNextGrant() throws IOException {
+        CompletableFuture<Integer> run =
+                script("deaf", "--ttl=1m", "trap '' TERM; echo $$ > $0; exec sleep 600");
+        String pid = awaitFile("deaf");
+        CompletableFuture<Boolean> overlap =
+                other.lock("deaf").acquireAsync().thenApply(grant -> runs(pid));
+        assertThat(node.operator().run("release", "deaf", "--force", "--grace=1s")).isZero();
+        assertThat(overlap.join()).isFalse();
+        assertThat(run.join()).isEqualTo(76);
+    }
+
+    @Test
+    void inputOutputAndSignalsBelongToTheCommand() throws Exception {
+        String script =
+                "cat; trap 'echo usr1' USR1; trap 'exit 9' TERM; while :; do sleep 600 & wait; done";
+        try (RunProcess run = new RunProcess(folder, node.endpoints(), "signals", "1m", script)) {
+            run.process.outputWriter().append("typed\n").close();
+            run.awaitSleeps(1);
+            assertThat(run.process.inputReader().readLine()).isEqualTo("typed");
+            Programs.signal(run.process.pid(), "USR1");
+            assertThat(run.process.inputReader().readLine()).isEqualTo("usr1");
+            Programs.signal(run.process.pid(), "TERM");
+            assertThat(run.exitCode()).isEqualTo(9);
+            assertThat(run.process.inputReader().readLine()).isNull();
+            assertThat(other.describe("signals")).isEmpty();
+        }
+    }
+
+    @Test
+    void aSignalEndsTheWaitAndLeavesTheQueue() throws Exception {
+        try (LockGrant held = other.lock("queue").acquire();
+                RunProcess run =
+                        new RunProcess(folder, node.endpoints(), held.lockName(), "1m", "true")) {
+            awaitWaiter("queue");
+            Programs.signal(run.process.pid(), "TERM");
+            assertThat(run.exitCode()).isEqualTo(143);
+            assertThat(other.describe("queue").orElseThrow().waiters()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "run x true --json, expected -- between",
+        "run x echo -- a, expected -- between",
+        "run x --, COMMAND",
+        "run x --ttl 1s -- true, expected at least 2s",
+        "run x --ttl 25h -- true, must be from",
+        "run x -- echo \uFFFD, LC_ALL",
+        "run \uFFFD -- true, LC_ALL"
+    })
+    void mistakesAreExplained(String typed, String message) {
+        assertThat(program.run(typed.split(" "))).isEqualTo(2);
+        assertThat(program.err()).contains(message);
+    }
+}

@@ -1,0 +1,102 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.server.Patience;
+import io.raftlock.testkit.host.Await;
+import io.raftlock.testkit.host.ProcessStat;
+import io.raftlock.testkit.host.Programs;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** {@code raft-lock run} as a process, with a shell script as its command. */
+final class RunProcess implements AutoCloseable {
+    final Process process;
+    private final Path errors;
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    RunProcess(Path folder, String endpoints, String lock, String ttl, String script)
+            throws IOException {
+        errors = Files.createTempFile(folder, lock, ".err");
+        List<String> arguments =
+                List.of(
+                        "run",
+                        lock,
+                        "--endpoints",
+                        endpoints,
+                        "--ttl",
+                        ttl,
+                        "--",
+                        "sh",
+                        "-c",
+                        script);
+        process =
+                new ProcessBuilder(
+                                Programs.java(Programs.SMALL_JVM, Main.class.getName(), arguments))
+                        .redirectError(errors.toFile())
+                        .start();
+    }
+
+    /** Waits until the script has started that many sleeps, and returns all its processes. */
+    List<ProcessHandle> awaitSleeps(int count) {
+        Await.until(
+                "the command",
+                Patience.LONG,
+                () -> {
+                    assertThat(process.isAlive()).as(this::errors).isTrue();
+                    return process.descendants()
+                                    .filter(each -> commandLine(each).endsWith("/sleep 600"))
+                                    .count()
+                            == count;
+                });
+        process.descendants().forEach(started::add);
+        return started.stream().filter(each -> !isWatchdog(each)).toList();
+    }
+
+    ProcessHandle watchdog() {
+        return started.stream().filter(RunProcess::isWatchdog).findFirst().orElseThrow();
+    }
+
+    private static boolean isWatchdog(ProcessHandle process) {
+        return commandLine(process).endsWith("lease-watchdog");
+    }
+
+    private static String commandLine(ProcessHandle process) {
+        return process.info().commandLine().orElse("");
+    }
+
+    /** Unlike {@link ProcessHandle#isAlive}, false for one that only waits to be reaped. */
+    static boolean runs(ProcessHandle process) {
+        try {
+            return process.isAlive() && "ZX".indexOf(ProcessStat.of(process.pid()).state()) < 0;
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    int exitCode() throws InterruptedException {
+        assertThat(process.waitFor(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
+        return process.exitValue();
+    }
+
+    String errors() {
+        try {
+            return Files.readString(errors);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        process.descendants().forEach(started::add);
+        process.destroyForcibly();
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+}
