@@ -416,8 +416,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         } else if (response instanceof Response.Recall recall) {
             current.recalled(recall, loop.nanoTime());
             if (recall.graceMillis() > 0) {
-                // Nobody knows how long a push was on its way. This answer tells what is left for
-                // certain.
+                // The push may have been long on its way: the answer tells what is left.
                 keepAlive(current);
             }
         } else if (response instanceof Response.HoldEnded ended) {

@@ -91,6 +91,19 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
+    void aLeaderStepsDownAtOnceWhenAnOperatorFreesItsLock() throws Exception {
+        SimulatedCandidate first = candidate();
+        SimulatedCandidate second = candidate();
+        Request.Acquire won = cluster.received(Request.Acquire.class).get(0);
+        cluster.push(
+                won.session(),
+                new Response.Recall(won.number(), first.tokens.get(0).value(), TTL.toMillis(), ""));
+        run(STEP.multipliedBy(5));
+        assertThat(first.events).containsExactly("elected", "revoked");
+        assertThat(second.events).containsExactly("elected");
+    }
+
+    @Test
     void aLeaderThatIsCutOffIsRevokedByItsOwnClockBeforeTheNextOneIsElected() throws Exception {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
