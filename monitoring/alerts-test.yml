@@ -124,7 +124,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'raftlock_snapshot_age_seconds{job="locks", instance="n1"}', values: 4000+60x40}
-      - {series: 'raftlock_applied_index{job="locks", instance="n1"}', values: 7x20 8+1x20}
+      - {series: 'raftlock_applied_index{job="locks", instance="n1"}', values: 0+10x20 20000+10000x20}
     alert_rule_test:
       - {alertname: RaftLockSnapshotOld, eval_time: 20m, exp_alerts: []}
       - alertname: RaftLockSnapshotOld

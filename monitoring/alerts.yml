@@ -64,7 +64,7 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots and keeps filling its disk, so read the reason in its log."
 
       - alert: RaftLockSnapshotOld
-        expr: raftlock_snapshot_age_seconds > 3600 and changes(raftlock_applied_index[30m]) > 0
+        expr: raftlock_snapshot_age_seconds > 3600 and delta(raftlock_applied_index[1h]) > 10000
         for: 15m
         labels: {severity: warning}
         annotations:

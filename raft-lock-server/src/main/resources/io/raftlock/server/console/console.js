@@ -57,11 +57,10 @@ class Feed {
 
 // Two feeds, so that the node is heard while questions to a lost leader time out.
 const node = new Feed(async () => {
-    const known = node.value?.samples ?? [];
-    const [cluster, activity] = await Promise.all([
-        get('cluster'),
-        get('activity', { after: known.at(-1)?.timeMillis }),
-    ]);
+    const cluster = await get('cluster');
+    // A load balancer may have moved on to another node.
+    const known = node.value?.cluster.node === cluster.node ? node.value.samples : [];
+    const activity = await get('activity', { after: known.at(-1)?.timeMillis });
     const isRecent = ({ timeMillis }) =>
         timeMillis > activity.nowMillis - HISTORY_MILLIS && timeMillis <= activity.nowMillis;
     return { ...activity, cluster, samples: [...known, ...activity.samples].filter(isRecent) };
@@ -75,7 +74,9 @@ const content = new Feed(async () => {
 function render() {
     const { page, parameters } = route;
     const title = page.title(parameters);
-    document.title = `${title} · ${node.value?.cluster.name ?? 'raft-lock'}`;
+    const cluster = node.value?.cluster.name ?? 'raft-lock';
+    document.title = `${title} · ${cluster}`;
+    show(byId('cluster'), cluster);
     show(byId('title'), title);
     show(byId('account'), isSignedIn() ? 'Sign out' : 'Sign in');
     show(byId('pause'), isPaused ? 'Resume' : 'Pause');
@@ -111,9 +112,9 @@ function staleness() {
 }
 
 function footer({ cluster, version }) {
-    const release = version === 'unknown' ? '' : ` · version ${version}`;
-  const user = content.value ? ` · user ${content.value.caller.name}` : '';
-    return `Cluster ${cluster.name} · node ${cluster.node}${release}${user} · updated ${timeOfDay(node.updatedMillis)}`;
+    const release = version === 'unknown' ? '' : ` ${version}`;
+    const user = content.value ? ` · user ${content.value.caller.name}` : '';
+    return `raft-lock${release} · node ${cluster.node}${user} · updated ${timeOfDay(node.updatedMillis)}`;
 }
 
 function refresh() {

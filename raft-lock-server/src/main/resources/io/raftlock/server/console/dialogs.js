@@ -75,7 +75,7 @@ function release({ name, token, who }) {
     return confirm(texts, async (reason) => {
         const graceMillis = Number(byId('grace').value);
         await post('force-release', { name, token, graceMillis, reason });
-        return `The holder of token ${token} was told to stop ${graceMillis ? `within ${duration(graceMillis)}` : 'now'}.`;
+        return `The hold with token ${token} is to end ${graceMillis ? `after ${duration(graceMillis)}` : 'now'}.`;
     });
 }
 

@@ -35,13 +35,16 @@ function inLine({ waiters, waiterCount }) {
     return [first.map(({ client }, at) => [at > 0 && ', ', foreign(client.name)]), waiterCount > first.length && ', …'];
 }
 
+const isAmong = ({ session }, parties) => parties.some((party) => party.session === session);
+
 const distinct = (parties) => [...new Map(parties.map((party) => [party.session, party])).values()];
 
 /** Below a session are the locks that it holds, below a lock the sessions that wait for it. */
 function forest(locks) {
     const drawn = new Set();
-    const heldBy = ({ session }) => locks.filter((lock) => lock.holders.some((holder) => holder.session === session));
-    const waits = ({ session }) => locks.some((lock) => lock.waiters.some((waiter) => waiter.session === session));
+    const heldBy = (party) => locks.filter((lock) => isAmong(party, lock.holders));
+    const waitsForOthers = (party) =>
+        locks.some((lock) => isAmong(party, lock.waiters) && !isAmong(party, lock.holders));
 
     function sessionTree(party, above) {
         const box = { label: party.client.name, detail: process(party.client), children: [] };
@@ -69,7 +72,7 @@ function forest(locks) {
     const holders = distinct(locks.flatMap((lock) => lock.holders)).filter(({ session }) => session);
     const rootsOf = (parties) => parties.flatMap((party) => (drawn.has(party.session) ? [] : sessionTree(party, [])));
     return [
-        ...rootsOf(holders.filter((holder) => !waits(holder))),
+        ...rootsOf(holders.filter((holder) => !waitsForOthers(holder))),
         ...locks.filter((lock) => lock.holders.every(({ session }) => !session)).map((lock) => lockTree(lock, [null])),
         ...rootsOf(holders),
     ];

@@ -14,7 +14,7 @@ export const overview = {
     load: () => get('graph'),
     render: ({ locks }) =>
         locks.length === 0
-            ? empty('Nobody waits for a lock.')
+            ? empty('No lock with waiters was found.')
             : table('Longest queues', locks.slice(0, QUEUES_SHOWN), (lock) => lock.name, LOCK_COLUMNS),
     frame,
 };

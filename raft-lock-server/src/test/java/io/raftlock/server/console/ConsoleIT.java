@@ -1,0 +1,329 @@
+package io.raftlock.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.QueuePosition;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Right;
+import io.raftlock.protocol.UserChange;
+import io.raftlock.server.LocalCluster;
+import io.raftlock.server.Patience;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The console in a browser, on a real cluster. Tests that change the cluster come last. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+    private static final int DESK = 1280;
+    private static final int PHONE = 320;
+    private static final String DIALOG = "dialog[open]";
+    private static final String ACTION = "td button";
+
+    @TempDir static Path folder;
+    @AutoClose static Browser browser;
+    @AutoClose static LocalCluster cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = new Browser(folder);
+        cluster = new LocalCluster(folder);
+    }
+
+    @BeforeEach
+    void openAtAFollower() {
+        browser.resize(DESK, 900);
+        open(cluster.follower());
+    }
+
+    @AfterEach
+    void noScriptHasFailed() {
+        cluster.closeClients();
+        assertThat(browser.problems()).isEmpty();
+    }
+
+    private static void open(String node) {
+        browser.open(cluster.apiUrl(node));
+        browser.await("footer", "node " + node);
+    }
+
+    private static void signIn(String user, String secret) {
+        browser.signIn(user, secret);
+        browser.await("#account", "Sign out");
+    }
+
+    /** Returns when the client is in the queue. */
+    private static CompletableFuture<LockGrant> queue(RaftLockClient client, String name) {
+        CompletableFuture<QueuePosition> queued = new CompletableFuture<>();
+        CompletableFuture<LockGrant> grant =
+                client.lock(name)
+                        .acquireAsync(AcquireOptions.defaults().onProgress(queued::complete));
+        queued.join();
+        return grant;
+    }
+
+    @Test
+    void aLockShowsItsQueueInOrderAndFollowsChanges() {
+        LockGrant held = cluster.client("billing").lock("orders").acquire();
+        CompletableFuture<LockGrant> next = queue(cluster.client("shipping"), "orders");
+        queue(cluster.client("audit"), "orders");
+        browser.click("[aria-label='Longest queues'] a");
+        browser.await(
+                "#view",
+                "billing",
+                String.valueOf(held.token().value()),
+                "Queue",
+                "1shipping",
+                "2audit");
+        browser.click("#pause");
+        browser.await("#health", "Paused");
+        held.release();
+        browser.click("#pause");
+        browser.await(
+                "#view",
+                "shipping",
+                String.valueOf(next.join().token().value()),
+                "Queue",
+                "1audit");
+    }
+
+    @Test
+    void locksComeInPagesAndAreFilteredByPrefix() {
+        RaftLockClient client = cluster.client("import");
+        List<String> names = IntStream.range(100, 220).mapToObj(each -> "row/" + each).toList();
+        names.stream()
+                .map(name -> client.lock(name).acquireAsync())
+                .toList()
+                .forEach(CompletableFuture::join);
+        browser.go("locks", "Next page");
+        List<String> shown = new ArrayList<>(browser.texts("td a"));
+        browser.click("a.button");
+        browser.await("#view", "row/", "First page");
+        shown.addAll(browser.texts("td a"));
+        assertThat(shown).containsExactlyInAnyOrderElementsOf(names);
+
+        browser.click("#prefix");
+        browser.type("row/15", Keys.ENTER);
+        browser.await("#view", "row/150");
+        assertThat(browser.texts("td a"))
+                .containsExactlyInAnyOrderElementsOf(names.subList(50, 60));
+    }
+
+    @Test
+    void theGraphBeginsWithWhoHoldsUpTheRestAndMarksACycle() {
+        RaftLockClient billing = cluster.client("billing");
+        RaftLockClient export = cluster.client("export");
+        billing.lock("orders").acquire();
+        export.lock("ledger").acquire();
+        queue(billing, "ledger");
+        queue(cluster.client("shipping"), "orders");
+        browser.go("graph", "Who holds up whom");
+        assertThat(browser.texts(".drawing text:first-child"))
+                .containsExactly("export", "ledger", "billing", "orders", "shipping");
+        assertThat(browser.texts(".drawing .bad")).isEmpty();
+        queue(export, "orders");
+        browser.await(".drawing .bad", "closes a cycle");
+    }
+
+    @Test
+    void sharedCachedAndReservedLocksShowWhatIsSpecialToThem() {
+        RaftLockClient reader = cluster.client("first");
+        RaftLockClient other = cluster.client("second");
+        reader.readWriteLock("prices").readLock().acquire();
+        other.readWriteLock("prices").readLock().acquire();
+        cluster.client("third").readWriteLock("prices").writeLock().acquireAsync();
+        browser.go(
+                "lock?name=prices", "first", "read", "second", "read", "Queue", "third", "write");
+
+        reader.semaphore("pool", 7).acquire(3);
+        browser.go("lock?name=pool", "Semaphore", "Permits7");
+        assertThat(browser.texts("[data-label=Permits]")).containsExactly("3");
+
+        reader.lock("hot").acquire(AcquireOptions.defaults().cacheFor(Patience.LONG)).release();
+        browser.go("lock?name=hot", "Cached", "cached, up to");
+
+        reader.lock("job")
+                .acquire(AcquireOptions.defaults().minHold(Duration.ofHours(1)))
+                .release();
+        queue(other, "job");
+        browser.go("graph", "Who holds up whom");
+        assertThat(browser.texts(".drawing text:first-child"))
+                .containsExactly("first", "prices", "third", "job", "second", "prices");
+        signIn("", LocalCluster.ADMIN_SECRET);
+        browser.go("lock?name=job", "Reserved", "Reservation");
+        browser.click(ACTION);
+        browser.type("run it now", Keys.TAB, Keys.ARROW_UP);
+        browser.click("#proceed");
+        browser.await("[aria-label=Holders]", "second");
+    }
+
+    @Test
+    void whatClientsHaveNamedStaysText() {
+        String markup = "\"'><i>&amp; ?#%2F+é</i>";
+        cluster.client(markup)
+                .lock(markup)
+                .acquire(AcquireOptions.defaults().metadata(markup + Character.toString(0x202e)));
+        queue(cluster.client("other"), markup);
+        signIn("", LocalCluster.ADMIN_SECRET);
+        for (String page : List.of("", "sessions", "graph", "locks")) {
+            browser.go(page, markup);
+            assertThat(browser.texts("i")).isEmpty();
+        }
+        browser.click("td a");
+        browser.await("[data-label=Metadata]", markup + "\\u{202e}");
+        assertThat(browser.texts("h1")).containsExactly(markup);
+        browser.click(ACTION);
+        browser.await(DIALOG, markup, markup);
+        assertThat(browser.texts("i")).isEmpty();
+    }
+
+    @Test
+    void aLockIsReleasedByKeyboardAloneAfterAConfirmation() {
+        LockGrant hung = cluster.client("export").lock("ledger").acquire();
+        browser.tabTo("Locks");
+        browser.type(Keys.ENTER);
+        browser.await("td a", "ledger");
+        browser.tabTo("ledger");
+        browser.type(Keys.ENTER);
+        browser.await("#view", "To release it by force, sign in");
+        assertThat(browser.texts(ACTION)).isEmpty();
+        browser.tabTo("Sign in");
+        browser.type(Keys.ENTER, Keys.TAB, LocalCluster.ADMIN_SECRET, Keys.ENTER);
+        browser.await(ACTION);
+        browser.tabTo("Release…");
+        browser.type(Keys.ENTER, "by mistake", Keys.ESCAPE);
+
+        CompletableFuture<LockGrant> next = queue(cluster.client("billing"), "ledger");
+        browser.await("[aria-label=Queue]", "billing");
+        assertThat(hung.releaseRequested().toCompletableFuture()).isNotDone();
+        assertThat(browser.focused()).isEqualTo("Release…");
+
+        browser.type(
+                Keys.ENTER, "it hangs", Keys.TAB, Keys.ARROW_UP, Keys.TAB, Keys.TAB, Keys.ENTER);
+        browser.await("#outcome", "is to end now");
+        assertThat(hung.releaseRequested())
+                .succeedsWithin(Patience.LONG)
+                .asString()
+                .contains("it hangs")
+                .doesNotContain("by mistake");
+        assertThat(next).succeedsWithin(Patience.LONG);
+    }
+
+    @Test
+    void aLateConfirmationSparesTheNextHolder() {
+        LockGrant first = cluster.client("export").lock("ledger").acquire();
+        signIn("", LocalCluster.ADMIN_SECRET);
+        browser.go("lock?name=ledger", "export");
+        browser.click(ACTION);
+        first.release();
+        LockGrant second = cluster.client("billing").lock("ledger").acquire();
+        browser.await("[aria-label=Holders]", "billing");
+        browser.type("it hangs", Keys.ENTER);
+        browser.await(DIALOG + " [role=alert]", "token");
+        assertThat(second.releaseRequested().toCompletableFuture()).isNotDone();
+    }
+
+    @Test
+    void anAdministratorEndsASession() {
+        LockGrant held = cluster.client("export").lock("ledger").acquire();
+        browser.go("sessions", "export");
+        assertThat(browser.texts(ACTION)).isEmpty();
+        signIn("", LocalCluster.ADMIN_SECRET);
+        browser.click(ACTION);
+        browser.type("it hangs", Keys.ENTER);
+        browser.await("#outcome", "has ended");
+        assertThat(held.lost()).succeedsWithin(Patience.LONG);
+    }
+
+    @Test
+    void allPagesFitAPhoneAndAxeFindsNoBarriers() throws IOException {
+        String name = "long".repeat(100);
+        cluster.client(name).lock(name).acquire();
+        queue(cluster.client("billing"), name);
+        open(cluster.leader());
+        browser.click(".canvas");
+        browser.await(".cursor");
+        browser.click("#account");
+        checkLooks();
+        browser.type(Keys.TAB, LocalCluster.ADMIN_SECRET, Keys.ENTER);
+        browser.await("#account", "Sign out");
+        for (String page : List.of("", "locks", "sessions", "graph", "lock?name=" + name)) {
+            browser.go(page, name);
+            checkLooks();
+        }
+        browser.click(ACTION);
+        checkLooks();
+    }
+
+    private static void checkLooks() throws IOException {
+        for (int width : List.of(PHONE, DESK)) {
+            browser.resize(width, 900);
+            browser.prefer(width == PHONE ? "dark" : "light");
+            assertThat(browser.contentWidth()).isEqualTo(width);
+            assertThat(browser.barriers()).isEmpty();
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void usersSeeAndReleaseWhatTheirRightsAllow() throws IOException {
+        cluster.change(new UserChange.Add("anyone", ""));
+        cluster.change(new UserChange.Add("ops", Login.hash("of ops")));
+        cluster.change(new UserChange.Add("support", Login.hash("of support")));
+        cluster.change(new UserChange.Grant("support", new Right(Right.Action.FREE, "orders")));
+        cluster.change(new UserChange.Grant("support", new Right(Right.Action.INSPECT, "stock")));
+        RaftLockClient billing = cluster.client("billing");
+        Stream.of("orders", "stock", "wages").forEach(name -> billing.lock(name).acquire());
+
+        signIn("support", "of support");
+        browser.go("locks", "orders");
+        assertThat(browser.texts("td a")).containsExactly("orders", "stock");
+        browser.go("lock?name=stock", "billing");
+        assertThat(browser.texts(ACTION)).isEmpty();
+        browser.go("lock?name=wages", "may not inspect");
+        browser.go("lock?name=orders", "billing", "Release…");
+
+        cluster.closeClients();
+        cluster.change(new UserChange.Remove("anyone"));
+        browser.click("#account");
+        browser.await("#view", "shown to users only");
+        browser.signIn("support", "mistyped");
+        browser.await(DIALOG + " [role=alert]", "secret");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void theOverviewTellsOfEachFailure() {
+        String leader = cluster.leader();
+        String follower = cluster.follower();
+        open(leader);
+        browser.await("#health", leader + " leads", "All voters answer");
+        cluster.stop(follower);
+        browser.await("#health", "does not reach " + follower, "One more failure");
+        browser.await("tr[data-key=" + follower + "]", "Unreachable");
+        cluster.stop(cluster.follower());
+        browser.await("#health", "knows no leader");
+        cluster.stop(leader);
+        browser.await("#health", "This node does not answer");
+    }
+}
