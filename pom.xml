@@ -29,6 +29,7 @@
     <module>examples</module>
     <module>benchmarks</module>
     <module>chaos-tests</module>
+    <module>distribution</module>
     <module>raft-lock-embedded</module>
     <module>raft-lock-test</module>
     <module>integrations/maven-resolver</module>

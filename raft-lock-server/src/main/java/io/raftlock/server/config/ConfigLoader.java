@@ -87,16 +87,6 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only whether it is meant that others reach the node without TLS.
-     *
-     * @throws ConfigException if the file cannot be read or the value is wrong
-     */
-    public static boolean loadInsecure(@Nullable Path file) {
-        ConfigLoader loader = of(file);
-        return loader.read(loader.values::insecure);
-    }
-
-    /**
      * Returns all that a node needs.
      *
      * @throws ConfigException if any value is wrong

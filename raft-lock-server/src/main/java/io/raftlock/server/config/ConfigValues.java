@@ -73,7 +73,7 @@ final class ConfigValues {
                 limits(found.limits()),
                 snapshots(found.snapshot()),
                 tls(found.tls(), folder),
-                insecure(found));
+                optional("insecure", found.insecure(), ConfigValues::truth, false));
     }
 
     private Optional<HostPort> address(String key, @Nullable String found) {
@@ -98,11 +98,6 @@ final class ConfigValues {
     Optional<LogLevel> logLevel(ConfigFile found) {
         return Optional.ofNullable(found.logLevel())
                 .map(text -> convert("log-level", text, LogLevel::parse));
-    }
-
-    /** Returns whether it is meant that others reach the node without TLS. */
-    boolean insecure(ConfigFile found) {
-        return optional("insecure", found.insecure(), ConfigValues::truth, false);
     }
 
     /**

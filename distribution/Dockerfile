@@ -1,0 +1,24 @@
+# In the unpacked archive: docker build -t raft-lock .
+FROM eclipse-temurin:17-jre-noble
+
+RUN groupadd --gid 10001 raft-lock \
+    && useradd --uid 10001 --gid 10001 --home-dir /var/lib/raft-lock raft-lock \
+    && install -d -o 10001 -g 10001 /var/lib/raft-lock
+
+COPY lib /opt/raft-lock/lib/
+COPY bin/raft-lock bin/lib.sh /opt/raft-lock/bin/
+COPY raft-lock-server-*.jar /opt/raft-lock/
+
+# A node also needs RAFT_LOCK_NODE_ID and RAFT_LOCK_MEMBERS.
+ENV PATH=/opt/raft-lock/bin:$PATH
+ENV RAFT_LOCK_DATA_DIR=/var/lib/raft-lock/data
+ENV RAFT_LOCK_RAFT_ADDRESS=0.0.0.0:7101
+ENV RAFT_LOCK_CLIENT_ADDRESS=0.0.0.0:7401
+ENV RAFT_LOCK_ADMIN_ADDRESS=0.0.0.0:7501
+ENV RAFT_LOCK_API_ADDRESS=0.0.0.0:7601
+
+USER 10001:10001
+VOLUME /var/lib/raft-lock
+EXPOSE 7101 7401 7501 7601
+ENTRYPOINT ["raft-lock"]
+CMD ["server"]

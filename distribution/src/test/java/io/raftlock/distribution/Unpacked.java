@@ -1,0 +1,70 @@
+package io.raftlock.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftlock.testkit.host.Programs;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The archive in a folder, and a shell there. */
+record Unpacked(Path folder) {
+    static final Duration BOUND = Duration.ofMinutes(5);
+    static final String JAVA_HOME = System.getProperty("java.home");
+
+    static Unpacked in(Path folder) {
+        Unpacked archive = new Unpacked(folder);
+        archive.run("tar --strip-components=1 -xf '%s'".formatted(built("raft-lock-%s.tar.gz")));
+        return archive;
+    }
+
+    /** Returns a file of the build, whose name has %s for the version. */
+    static Path built(String name) {
+        return Path.of("target", name.formatted(System.getProperty("raftlock.version")))
+                .toAbsolutePath();
+    }
+
+    /** Returns a loopback address but for its last number, so that fixed ports are free there. */
+    static String ownNetwork() {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return "127.%d.%d.".formatted(random.nextInt(1, 255), random.nextInt(255));
+    }
+
+    static void assumeInstalled(String... programs) {
+        for (String program : programs) {
+            assumeTrue(
+                    Programs.attempt(List.of("sh", "-c", "command -v " + program)).exitCode() == 0,
+                    program + " is not installed");
+        }
+    }
+
+    /** Returns the output of a script, which has to succeed. */
+    String run(String script) {
+        Programs.Result result = attempt(List.of(), script);
+        assertThat(result.exitCode()).as("%s%n%s", script, result.output()).isZero();
+        return result.output();
+    }
+
+    /** Runs a script up to its first failure, in a shell that the wrapper starts. */
+    Programs.Result attempt(List<String> wrapper, String script) {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(
+                List.of("bash", "-euo", "pipefail", "-c", "cd '%s'%n%s".formatted(folder, script)));
+        return Programs.run(
+                BOUND,
+                command,
+                "",
+                Map.of(
+                        "JAVA_HOME",
+                        JAVA_HOME,
+                        "PATH",
+                        JAVA_HOME + "/bin:" + System.getenv("PATH"),
+                        "no_proxy",
+                        "*"));
+    }
+}

@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# A machine to install on, for a shell in namespaces of its own: what is written to the system's
+# folders ends with the shell. systemd is played by a function that runs the unit's command line.
+(($$ == 1)) || { echo "machine.sh needs namespaces of its own" >&2; exit 1; }
+
+layers=$(mktemp -d -p "$PWD")
+mount -t tmpfs tmpfs "$layers"
+for folder in etc usr var; do
+    mkdir "$layers/$folder" "$layers/$folder.work"
+    mount -t overlay overlay \
+        -o "lowerdir=/$folder,upperdir=$layers/$folder,workdir=$layers/$folder.work" "/$folder"
+done
+mount -t tmpfs tmpfs /run
+ip link set lo up
+printf '127.0.0.%s\n' "1 localhost $HOSTNAME" '11 lock1.example.org' '12 lock2.example.org' \
+    '13 lock3.example.org' >/etc/hosts
+
+unit_value() {
+    grep -hs "^$1=" {/etc,/usr/lib}/systemd/system/raft-lock.service | sed "s/^$1=-\?//" || true
+}
+
+# Usage: run_unit [VARIABLE=VALUE]...
+run_unit() (
+    user=$(unit_value User)
+    install -d -o "$user" "/var/lib/$(unit_value StateDirectory)"
+    umask "$(unit_value UMask)"
+    cd /
+    # shellcheck disable=SC2046 # split on purpose
+    exec setpriv --reuid "$user" --regid "$user" --init-groups --no-new-privs --bounding-set -all \
+        env -i PATH=/usr/bin:/bin JAVA_HOME="$JAVA_HOME" \
+        $(grep -v '^#' "$(unit_value EnvironmentFile)") "$@" $(unit_value ExecStart)
+)
+
+# Prints the variables that keep a node to its own address, as if it had a machine to itself.
+addresses_of() {
+    printf "RAFT_LOCK_%s_ADDRESS=127.0.0.1$1:%s\n" RAFT 7101 CLIENT 7401 ADMIN 7501 API 7601
+}
+
+# Starts the unit here, and on the two other machines.
+systemctl() {
+    [[ $* == "enable --now raft-lock" ]]
+    command systemctl --root / enable raft-lock
+    addresses_of 1 >>/etc/default/raft-lock
+    run_unit > >(tee /run/n1.log) 2>&1 &
+    for n in 2 3; do
+        # shellcheck disable=SC2046
+        run_unit RAFT_LOCK_NODE_ID=n$n RAFT_LOCK_DATA_DIR=/var/lib/raft-lock/n$n $(addresses_of $n) &
+    done
+}
