@@ -90,7 +90,8 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
                                     + " -D%1$s=lock-1.example:7401,lock-2.example:7401")
                             .formatted(ENDPOINTS_PROPERTY));
         }
-        return RaftLockClient.builder()
+        return new SecuritySettings(System.getProperties())
+                .builder()
                 .endpoints(endpoints())
                 .clientName("maven")
                 .whenUnavailable(UnavailablePolicy.REFUSE)

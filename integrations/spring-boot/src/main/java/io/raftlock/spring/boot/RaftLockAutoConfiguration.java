@@ -45,6 +45,9 @@ public class RaftLockAutoConfiguration {
         customizers.orderedStream().forEach(each -> each.customize(builder));
         try {
             return builder.build();
+        } catch (IllegalArgumentException unusableFile) {
+            throw new InvalidSecurityException(
+                    "raft-lock.tls: " + unusableFile.getMessage(), unusableFile);
         } catch (IllegalStateException noEndpoints) {
             throw RaftLockProperties.invalid(
                     "endpoints",

@@ -1,6 +1,8 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.Credentials;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TlsOptions;
 import io.raftlock.client.UnavailablePolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -8,9 +10,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Settings of the client.
@@ -23,6 +28,10 @@ import java.util.function.Consumer;
  * @param clientName Name of this program in the logs of the nodes and for anyone who asks for the
  *     holder of a lock. Default: spring.application.name.
  * @param whenUnavailable What acquires do while the cluster does not answer.
+ * @param cacheFor How long a released lock stays with this program, which then takes it again
+ *     without a request. Zero turns that off.
+ * @param tls How connections are encrypted.
+ * @param credentials As which user of the cluster this program asks.
  */
 @ConfigurationProperties("raft-lock")
 record RaftLockProperties(
@@ -30,7 +39,88 @@ record RaftLockProperties(
         @DefaultValue("10s") Duration sessionTtl,
         @DefaultValue("5s") Duration requestTimeout,
         @Nullable String clientName,
-        @DefaultValue("wait") UnavailablePolicy whenUnavailable) {
+        @DefaultValue("wait") UnavailablePolicy whenUnavailable,
+        @DefaultValue("0s") Duration cacheFor,
+        @DefaultValue Tls tls,
+        @DefaultValue Login credentials) {
+
+    /**
+     * Settings of TLS. Files that change are read again.
+     *
+     * @param enabled Whether to use TLS. Default: true if one of the files is set.
+     * @param authority PEM file with the authorities to trust. Default: those in the store, or else
+     *     those of the JVM.
+     * @param certificate PEM file with the certificate of this program, whose common name is its
+     *     user.
+     * @param key PEM file with the private key of the certificate.
+     * @param store PKCS 12 file with authorities, a key with its certificate, or both.
+     * @param storePassword Password of the store.
+     */
+    record Tls(
+            @Nullable Boolean enabled,
+            @Nullable String authority,
+            @Nullable String certificate,
+            @Nullable String key,
+            @Nullable String store,
+            @Nullable String storePassword) {
+
+        List<String> files() {
+            return Stream.of(authority, certificate, key, store).filter(Objects::nonNull).toList();
+        }
+
+        boolean isUsed() {
+            return enabled == null ? !files().isEmpty() : enabled;
+        }
+
+        TlsOptions options() {
+            TlsOptions options = TlsOptions.defaults();
+            if (authority != null) {
+                options = options.authority(Path.of(authority));
+            }
+            if (certificate != null || key != null) {
+                options =
+                        options.certificate(
+                                Path.of(required("tls.certificate", certificate, "tls.key")),
+                                Path.of(required("tls.key", key, "tls.certificate")));
+            }
+            return store == null
+                    ? options
+                    : options.store(
+                            Path.of(store),
+                            Objects.requireNonNullElse(storePassword, "").toCharArray());
+        }
+
+        /** Leaves out the password. */
+        @Override
+        public String toString() {
+            return "Tls" + files();
+        }
+    }
+
+    /**
+     * A user of the cluster.
+     *
+     * @param user Name of the user.
+     * @param secret Secret of the user, as "raft-lock users add" has printed it.
+     */
+    record Login(@Nullable String user, @Nullable String secret) {
+
+        void applyTo(RaftLockClient.Builder builder) {
+            if (user != null || secret != null) {
+                builder.credentials(
+                        new Credentials(
+                                required("credentials.user", user, "credentials.secret"),
+                                required("credentials.secret", secret, "credentials.user")
+                                        .strip()));
+            }
+        }
+
+        /** Leaves out the secret. */
+        @Override
+        public String toString() {
+            return "Login[" + user + "]";
+        }
+    }
 
     /**
      * Applies these settings to a builder.
@@ -43,6 +133,19 @@ record RaftLockProperties(
         set("request-timeout", requestTimeout, builder::requestTimeout);
         set("client-name", clientName == null ? applicationName : clientName, builder::clientName);
         set("when-unavailable", whenUnavailable, builder::whenUnavailable);
+        set("cache-for", cacheFor, builder::cacheFor);
+        if (tls.isUsed()) {
+            builder.tls(tls.options());
+        }
+        credentials.applyTo(builder);
+    }
+
+    private static String required(String name, @Nullable String value, String neededBy) {
+        if (value == null || value.isBlank()) {
+            throw new InvalidSecurityException(
+                    "raft-lock.%s is set, but raft-lock.%s is not".formatted(neededBy, name), null);
+        }
+        return value;
     }
 
     private static <T> void set(String name, T value, Consumer<T> setter) {

@@ -85,6 +85,12 @@ class ClientPropertiesTest {
                 "raft-lock.session-ttl=soon | is not a valid duration",
                 "raft-lock.when-unavailable=local | is for single acquires",
                 "raft-lock.when-unavailable=panic | panic",
+                "raft-lock.cache-for=-1s | cacheFor",
+                "raft-lock.tls.authority=no.pem | raft-lock.tls: no.pem does not exist",
+                "raft-lock.tls.store=no.p12 | raft-lock.tls: no.p12 does not exist",
+                "raft-lock.tls.certificate=billing.pem | but raft-lock.tls.key is not",
+                "raft-lock.credentials.user=billing | but raft-lock.credentials.secret is not",
+                "raft-lock.credentials.secret=never-shown | but raft-lock.credentials.user is not",
             })
     void aWrongValueEndsTheStartWithOneSentence(
             String property, String sentence, CapturedOutput output) {
@@ -98,6 +104,6 @@ class ClientPropertiesTest {
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START", sentence)
-                .doesNotContain("\tat ");
+                .doesNotContain("\tat ", "never-shown");
     }
 }

@@ -1,0 +1,73 @@
+package io.raftlock.maven.resolver;
+
+import io.raftlock.client.Credentials;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TlsOptions;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+
+/**
+ * TLS and the user of a build, from system properties. The secret is in a file, as Maven prints
+ * properties.
+ */
+final class SecuritySettings {
+    private static final String PREFIX = "raft-lock.";
+
+    private final Properties properties;
+
+    SecuritySettings(Properties properties) {
+        this.properties = properties;
+    }
+
+    /** Returns a builder with these settings. */
+    RaftLockClient.Builder builder() {
+        RaftLockClient.Builder builder = RaftLockClient.builder();
+        TlsOptions tls = TlsOptions.defaults();
+        if (has("tls.authority")) {
+            tls = tls.authority(file("tls.authority"));
+        }
+        if (has("tls.certificate") || has("tls.key")) {
+            tls = tls.certificate(file("tls.certificate"), file("tls.key"));
+        }
+        if (has("tls.enabled")
+                ? !value("tls.enabled").equals("false")
+                : has("tls.authority") || has("tls.certificate")) {
+            builder.tls(tls);
+        }
+        if (has("credentials.user") || has("credentials.secret-file")) {
+            builder.credentials(new Credentials(value("credentials.user"), secret()));
+        }
+        return builder;
+    }
+
+    private String secret() {
+        Path file = file("credentials.secret-file");
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException unreadable) {
+            throw new IllegalStateException(
+                    "%s cannot be read: correct %scredentials.secret-file".formatted(file, PREFIX),
+                    unreadable);
+        }
+    }
+
+    private boolean has(String name) {
+        return properties.getProperty(PREFIX + name) != null;
+    }
+
+    private Path file(String name) {
+        return Path.of(value(name));
+    }
+
+    private String value(String name) {
+        String value = properties.getProperty(PREFIX + name, "");
+        if (value.isBlank()) {
+            throw new IllegalStateException(
+                    "%s%s is needed, but has no value: set it".formatted(PREFIX, name));
+        }
+        return value;
+    }
+}
