@@ -60,7 +60,7 @@ public final class TlsCostCommand implements Callable<Integer> {
     private int warmUpSeconds = 55;
 
     @Option(names = "--measure", paramLabel = "SECONDS", description = "length of each measurement")
-    private int measureSeconds = 5;
+    private int measureSeconds = 4;
 
     @Option(
             names = "--profile",
@@ -123,6 +123,10 @@ public final class TlsCostCommand implements Callable<Integer> {
                                         .tls(options),
                                 clients,
                                 callers)) {
+            if (profileSeconds > 0) {
+                // The first recording makes a JVM drop its compiled code.
+                TlsProfile.start(secured.nodes()).stop();
+            }
             plain.run(Duration.ofSeconds(warmUpSeconds));
             tls.run(Duration.ofSeconds(warmUpSeconds));
             compare(plain, tls);

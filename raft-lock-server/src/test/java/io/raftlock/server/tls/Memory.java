@@ -11,7 +11,7 @@ import java.util.Objects;
 final class Memory {
     private Memory() {}
 
-    /** Returns the heap after a full collection, and Netty's direct buffers that are in use. */
+    /** Returns the heap after a full collection, and Netty's buffers that are in use. */
     static long usedBytes() {
         System.gc();
         long heap =
@@ -20,6 +20,11 @@ final class Memory {
                         .filter(Objects::nonNull)
                         .mapToLong(MemoryUsage::getUsed)
                         .sum();
-        return heap + PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
+        // The pool takes chunks of 4 MiB for each of its arenas, of which large machines have many.
+        PooledByteBufAllocator pool = PooledByteBufAllocator.DEFAULT;
+        return heap
+                - pool.metric().usedHeapMemory()
+                + pool.pinnedHeapMemory()
+                + pool.pinnedDirectMemory();
     }
 }
