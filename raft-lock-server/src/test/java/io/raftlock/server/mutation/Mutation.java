@@ -145,6 +145,22 @@ public enum Mutation {
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(
             "lock/LockCommands", "|| reserved.isExpired(clockMillis)", ""),
 
+    A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL("simulation/SimHold", "evict();", ""),
+    A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE("simulation/SimHold", " || !session.isUsable()", ""),
+    SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY(
+            "lock/Recalls", "lock.grantOf(claim)", "lock.oldestGrant()"),
+    SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
+            "lock/LockStateMachine", ".value() + outcomes.size();", ".value() + 1;"),
+    A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " || lock.waiterCount() > 0", ""),
+    A_SET_RECALLS_ONE_OF_ITS_LOCKS("lock/Recalls", "wanted.names()", "List.of(wanted.name())"),
+    A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
+    A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
+            "lock/LockStateMachine", "session.recalls().toTell(turn)", "List.of()"),
+    A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
+    AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
+            "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
+    A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED(
+            "lock/Session", "usage.addWaiters(-claim.lockCount());", ""),
     A_LEASE_IS_COUNTED_FROM_THE_ANSWER(
             "simulation/SimSession",
             "leaseUntilNanos = Math.max(leaseUntilNanos, sentNanos + ttlNanos);",

@@ -24,26 +24,31 @@ import javax.tools.ToolProvider;
  * A change to one source file, compiled to take the place of what the build made of it. So a
  * sabotage needs no switch in the product.
  *
- * @param file from the package of the server on, without its ending
+ * @param file from the package of the server on, or "client/" and a name; without its ending
  * @param replacements what stands there once, what stands in its place, and so on
  */
 public record SourceChange(String file, List<String> replacements) {
-    private static final String PACKAGE = "io/raftlock/server/";
 
     public SourceChange {
         replacements = List.copyOf(replacements);
     }
 
+    public boolean isOfClient() {
+        return file.startsWith("client/");
+    }
+
     /**
      * Compiles the changed file, with this program's class path.
      *
-     * @param sources folder of the sources, which has the package of the server
+     * @param sources folder of the sources, which has the package of the file
      * @return the classes by their names
      * @throws IllegalStateException if the file has changed, so that the change does not fit it or
      *     does not compile
      */
     public Map<String, byte[]> compiled(Path sources) throws IOException {
-        Path path = sources.resolve(PACKAGE + file + ".java");
+        Path path =
+                sources.resolve(
+                        (isOfClient() ? "io/raftlock/" : "io/raftlock/server/") + file + ".java");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         Map<String, ByteArrayOutputStream> classes = new HashMap<>();
         StringWriter messages = new StringWriter();

@@ -116,6 +116,11 @@ final class History {
                                 .allMatch(each -> each.isFree(name));
     }
 
+    /** Returns the recalls and spare tokens of the session's cluster. */
+    ModelRecalls recalls(SessionId session) {
+        return modelOf(session).recalls();
+    }
+
     List<Grant> holds(LockName name) {
         return model.holds(name);
     }

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Applied;
@@ -21,6 +22,7 @@ import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
 import java.util.ArrayList;
@@ -75,7 +77,10 @@ final class Model {
     private final Map<String, Long> users = new HashMap<>();
 
     private final Set<SessionId> withdrawn = new HashSet<>();
-    private List<Notice> expected = new ArrayList<>();
+    private final List<Notice> expected = new ArrayList<>();
+    private final ModelRecalls recalls = new ModelRecalls(locks, expected::add);
+    private final ModelQuotas quotas =
+            new ModelQuotas(locks, id -> knows(id) ? clientOf(sessions.get(id).open) : "");
     private long clockMillis;
     private int format = Snapshot.FIRST_FORMAT;
     private long membershipVersion;
@@ -103,6 +108,7 @@ final class Model {
         membershipVersion = first.membership().version();
         issuedBefore = Math.max(before.issuedBefore, before.issued);
         first.users().forEach(user -> users.put(user.name(), user.id()));
+        first.quotas().forEach(quotas::set);
         first.limits().forEach(limit -> locks.get(limit.name()).resize(limit.permits()));
         for (LatchRecord latch : first.latches()) {
             int counted = latch.count() - latch.remaining();
@@ -114,16 +120,20 @@ final class Model {
         }
     }
 
+    ModelRecalls recalls() {
+        return recalls;
+    }
+
     long grants() {
         return grants;
     }
 
     void apply(long index, Entry entry, Applied effect) {
         clockMillis = Math.max(clockMillis, entry.stampMillis());
-        expected = new ArrayList<>();
+        expected.clear();
         for (int slot = 0; slot < entry.commands().size(); slot++) {
             Command command = entry.commands().get(slot);
-            Outcome outcome = effect.outcomes().get(slot);
+            Outcome outcome = withoutDetail(effect.outcomes().get(slot));
             Outcome right = outcomeOf(LogPosition.of(index, slot).value(), command);
             require(
                     outcome.equals(right),
@@ -132,12 +142,22 @@ final class Model {
                     outcome,
                     right);
         }
+        long first = LogPosition.of(index, 0).value() + entry.commands().size();
+        long nextEntry = LogPosition.of(index + 1, 0).value();
+        recalls.entryEnded(new SpareTokens(epochBase + first, (int) (nextEntry - first)));
         require(
                 effect.notices().size() == expected.size()
                         && new HashSet<>(effect.notices()).equals(new HashSet<>(expected)),
                 "notices are %s instead of %s",
                 effect.notices(),
                 expected);
+    }
+
+    /** The model has no sentences for people. */
+    private static Outcome withoutDetail(Outcome outcome) {
+        return outcome instanceof Outcome.Refused refused
+                ? new Outcome.Refused(refused.code())
+                : outcome;
     }
 
     private Outcome outcomeOf(long at, Command command) {
@@ -155,6 +175,8 @@ final class Model {
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
+                    ACQUIRE_WITH_CACHING,
+                    RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
                     EXTEND_HOLD,
@@ -163,8 +185,8 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, (Command.Numbered) command);
-            case ACQUIRE_WITH_CACHING, RENEW_TOKENS, FORCE_RELEASE, SET_QUOTA ->
-                    throw new IllegalArgumentException("no simulated client sends " + command);
+            case FORCE_RELEASE -> recalls.force((Command.ForceRelease) command, clockMillis);
+            case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
         };
     }
 
@@ -184,10 +206,22 @@ final class Model {
         if (clockMillis < graceEndMillis) {
             return new Outcome.Refused(ErrorCode.BUSY);
         }
+        String client = clientOf(open);
+        long others =
+                sessions.values().stream()
+                        .filter(each -> !each.ended && clientOf(each.open).equals(client))
+                        .count();
+        if (others >= quotas.most(client, Quota.Resource.SESSIONS)) {
+            return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
+        }
         SessionId id = new SessionId(issue(at));
         sessions.put(id, new Known(open, at));
         expected.add(new Notice.SessionStarted(id, open.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(id, open.ttlMillis());
+    }
+
+    private static String clientOf(Command.OpenSession open) {
+        return open.user() == 0 ? open.metadata().name() : SimCluster.USER;
     }
 
     /** Returns the token or id for that position. */
@@ -316,6 +350,9 @@ final class Model {
         if (command instanceof Command.CancelAcquire cancel) {
             return cancel(at, cancel);
         }
+        if (command instanceof Command.RenewTokens renew) {
+            return renew(renew);
+        }
         if (command instanceof Command.ExtendHold extend) {
             return extend(extend);
         }
@@ -353,12 +390,19 @@ final class Model {
 
     private Outcome acquire(long at, Command.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
+        if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
+            return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
+        }
+        acquire.lock().names().forEach(recalls::wanted);
         Optional<ErrorCode> objection = locks.objectionTo(claim);
         if (objection.isPresent()) {
             return new Outcome.Refused(objection.get());
         }
         if (locks.admits(claim)) {
             return grant(at, claim);
+        }
+        if (acquire.queue() && !quotas.allow(claim, Quota.Resource.WAITERS)) {
+            return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
         return acquire.queue()
                 ? new Outcome.Queued(locks.enqueue(claim))
@@ -378,27 +422,34 @@ final class Model {
         return new Outcome.Cancelled();
     }
 
+    private Outcome renew(Command.RenewTokens renew) {
+        Optional<Grant> hold =
+                locks.get(renew.name()).holdOf(renew.session(), renew.owner(), renew.token());
+        if (hold.isEmpty()) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        recalls.askForTokens(hold.get().claim());
+        return new Outcome.Granted(renew.token(), hold.get().deadlineMillis());
+    }
+
     private Outcome extend(Command.ExtendHold extend) {
         Optional<Grant> hold =
                 locks.get(extend.name()).holdOf(extend.session(), extend.owner(), extend.token());
         if (hold.isEmpty() || isOver(hold.get())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        long deadlineMillis = clockMillis + extend.holdMillis();
-        locks.replace(
-                hold.get(),
-                new Grant(
-                        hold.get().claim(),
-                        extend.token(),
-                        hold.get().sinceMillis(),
-                        deadlineMillis));
+        long deadlineMillis =
+                Math.min(
+                        clockMillis + extend.holdMillis(),
+                        recalls.latestEndMillis(hold.get().claim()));
+        locks.setDeadline(hold.get(), deadlineMillis);
         return new Outcome.Granted(extend.token(), deadlineMillis);
     }
 
     private Outcome detach(Command.DetachHold detach) {
         Optional<Grant> hold =
                 locks.get(detach.name()).holdOf(detach.session(), detach.owner(), detach.token());
-        if (hold.isEmpty() || isOver(hold.get())) {
+        if (hold.isEmpty() || isOver(hold.get()) || recalls.isForced(hold.get().claim())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         long untilMillis =
@@ -413,8 +464,12 @@ final class Model {
         if (reserved.isEmpty() || isOver(reserved.get())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
+        Claim claim = new Claim(takeUp.session(), takeUp.number(), takeUp.lock());
+        if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
+            return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
+        }
         locks.end(reserved.get());
-        return grant(at, new Claim(takeUp.session(), takeUp.number(), takeUp.lock()));
+        return grant(at, claim);
     }
 
     private Outcome expireHold(long at, Command.ExpireHold expire) {
@@ -429,7 +484,7 @@ final class Model {
                                 hold.claim().session(),
                                 hold.claim().number(),
                                 hold.token(),
-                                EndReason.MAX_HOLD_REACHED));
+                                recalls.expire(hold)));
             }
             locks.end(hold);
             admitWaiters(at);
@@ -450,7 +505,7 @@ final class Model {
     }
 
     private void endOrReserve(Grant hold) {
-        if (earliestEndMillis(hold) > clockMillis) {
+        if (earliestEndMillis(hold) > clockMillis && !recalls.isForced(hold.claim())) {
             reserve(hold, earliestEndMillis(hold), 0);
         } else {
             locks.end(hold);
@@ -488,6 +543,7 @@ final class Model {
         long token = issue(at);
         long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
         locks.grant(new Grant(claim, token, sinceMillis, deadlineMillis));
+        recalls.askForTokens(claim);
         grants++;
         return new Outcome.Granted(token, deadlineMillis);
     }
@@ -514,7 +570,8 @@ final class Model {
     void checkAnswer(SessionId id, long number, Outcome outcome) {
         Known session = sessions.get(id);
         require(session != null, "an answer for a session that never was");
-        boolean wasGiven = session.given.getOrDefault(number, Set.of()).contains(outcome);
+        boolean wasGiven =
+                session.given.getOrDefault(number, Set.of()).contains(withoutDetail(outcome));
         boolean isOver =
                 outcome.equals(new Outcome.Refused(ErrorCode.ALREADY_COMPLETED))
                         && number <= session.answeredUpTo;
@@ -525,6 +582,8 @@ final class Model {
 
     void compareWith(Snapshot state) {
         locks.compareWith(state.locks());
+        recalls.compareWith(state);
+        quotas.compareWith(state.quotas());
         Set<SessionId> open = new HashSet<>();
         for (SessionRecord session : state.sessions()) {
             open.add(session.id());

@@ -36,14 +36,18 @@ final class ModelLock {
         return Collections.unmodifiableList(queue);
     }
 
+    /** Returns those who hold the lock or wait for it. */
+    Stream<Claim> claims() {
+        return Stream.concat(holds.stream().map(Grant::claim), queue.stream());
+    }
+
     boolean isUnused() {
         return holds.isEmpty() && queue.isEmpty();
     }
 
     /** Whether somebody has the lock, or waits for it, as another kind. */
     boolean isUsedOtherThanAs(LockMode.Kind kind) {
-        return Stream.concat(holds.stream().map(Grant::claim), queue.stream())
-                .anyMatch(claim -> claim.lock().mode().kind() != kind);
+        return claims().anyMatch(claim -> claim.lock().mode().kind() != kind);
     }
 
     // -- the rules
@@ -87,7 +91,7 @@ final class ModelLock {
         boolean holdsLikeThis =
                 holds.stream()
                         .map(Grant::claim)
-                        .filter(held -> isSameOwner(held, claim))
+                        .filter(held -> belongsToOwnerOf(held, claim))
                         .anyMatch(
                                 held ->
                                         mode.kind() != LockMode.Kind.READ_WRITE
@@ -106,7 +110,12 @@ final class ModelLock {
     }
 
     private boolean isHeldByOwnerOf(Claim claim) {
-        return holds.stream().anyMatch(hold -> isSameOwner(hold.claim(), claim));
+        return holds.stream().anyMatch(hold -> belongsToOwnerOf(hold.claim(), claim));
+    }
+
+    /** A cached lock belongs to its client, whichever owner has asked for it. */
+    private static boolean belongsToOwnerOf(Claim held, Claim claim) {
+        return isSameOwner(held, claim) && !held.lock().terms().isCached();
     }
 
     private static boolean isSameOwner(Claim one, Claim other) {
@@ -139,6 +148,7 @@ final class ModelLock {
 
     void replace(Grant before, Grant after) {
         holds.set(holds.indexOf(before), after);
+        highestToken = Math.max(highestToken, after.lastToken());
     }
 
     /** Ends a hold. A reader that waits to become the writer needs it to be ahead of the others. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The locks of the model. A claim for several waits in each queue, and holds all or none. */
 final class ModelLocks {
@@ -23,6 +24,14 @@ final class ModelLocks {
 
     ModelLock get(LockName name) {
         return byName.computeIfAbsent(name, any -> new ModelLock());
+    }
+
+    /** Returns the locks in use whose names begin so. */
+    Stream<ModelLock> under(String prefix) {
+        return byName.entrySet().stream()
+                .filter(each -> each.getKey().value().startsWith(prefix))
+                .map(Map.Entry::getValue)
+                .filter(lock -> !lock.isUnused());
     }
 
     private List<ModelLock> of(Claim claim) {
@@ -64,6 +73,12 @@ final class ModelLocks {
 
     void replace(Grant before, Grant after) {
         of(before.claim()).forEach(lock -> lock.replace(before, after));
+    }
+
+    void setDeadline(Grant hold, long millis) {
+        replace(
+                hold,
+                new Grant(hold.claim(), hold.token(), hold.sinceMillis(), millis, hold.spare()));
     }
 
     void end(Grant hold) {

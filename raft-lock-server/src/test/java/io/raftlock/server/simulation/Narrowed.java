@@ -40,6 +40,12 @@ enum Narrowed {
         }
     },
 
+    CACHED_LOCKS {
+        @Override
+        Schedule schedule(long seed) {
+            return Schedule.of(seed).with(Schedule.Workload.CACHED_LOCKS);
+        }
+    },
     WITHDRAWALS {
         @Override
         Schedule schedule(long seed) {
@@ -153,11 +159,28 @@ enum Narrowed {
                     Mutation.A_DETACHED_HOLD_ENDS_AT_ONCE,
                     Mutation.A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME);
 
+    private static final Set<Mutation> OF_CACHED_LOCKS =
+            EnumSet.of(
+                    Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL,
+                    Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE,
+                    Mutation.SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY,
+                    Mutation.SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY,
+                    Mutation.A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT,
+                    Mutation.A_SET_RECALLS_ONE_OF_ITS_LOCKS,
+                    Mutation.A_SNAPSHOT_FORGETS_RECALLS,
+                    Mutation.A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL,
+                    Mutation.A_FORCED_RELEASE_ENDS_A_CACHED_HOLD,
+                    Mutation.AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE,
+                    Mutation.A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED);
+
     /** Returns the schedules in which that bug can show soon. */
     static Narrowed bestFor(Mutation mutation) {
         if (mutation == Mutation.A_LATCH_OPENS_EARLY
                 || mutation == Mutation.A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET) {
             return COUNTS;
+        }
+        if (OF_CACHED_LOCKS.contains(mutation)) {
+            return CACHED_LOCKS;
         }
         if (OF_SHARED_LOCKS.contains(mutation)) {
             return SHARED_LOCKS;

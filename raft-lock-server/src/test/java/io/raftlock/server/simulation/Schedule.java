@@ -21,7 +21,16 @@ record Schedule(
         /** Mutexes alone or together, shortest holds, and holds that are detached and taken up. */
         SETS_AND_RESERVATIONS,
         /** Latches, and semaphores whose permits change. */
-        COUNTS
+        COUNTS,
+        /**
+         * Cached locks beside sets and reservations, and an operator with forced releases and
+         * quotas.
+         */
+        CACHED_LOCKS;
+
+        boolean hasReservations() {
+            return this == SETS_AND_RESERVATIONS || this == CACHED_LOCKS;
+        }
     }
 
     Schedule {

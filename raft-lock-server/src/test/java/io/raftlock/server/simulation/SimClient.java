@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.server.lock.Notice;
+import io.raftlock.server.lock.SpareTokens;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -62,9 +63,9 @@ final class SimClient {
         return dead || finishing && sessions.stream().allMatch(SimSession::isClosed);
     }
 
-    void pushed(Notice notice) {
-        if (!dead && notice instanceof Notice.WaiterGranted granted) {
-            sessions.forEach(session -> session.pushed(granted));
+    void pushed(Notice notice, SpareTokens spare) {
+        if (!dead) {
+            sessions.forEach(session -> session.pushed(notice, spare));
         }
     }
 

@@ -10,6 +10,7 @@ import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The nodes and the one log that consensus makes of theirs: committed entries, and behind them what
@@ -40,7 +41,7 @@ final class SimCluster {
     final SimNetwork network;
     final History history;
     final List<SimNode> nodes = new ArrayList<>();
-    Consumer<Notice> pushes = notice -> {};
+    BiConsumer<Notice, SpareTokens> pushes = (notice, spare) -> {};
 
     /** By index, from 1 on; null stands for an entry of the engine's own. */
     private final List<Proposed> committed = new ArrayList<>();

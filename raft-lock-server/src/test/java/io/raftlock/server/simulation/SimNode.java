@@ -10,8 +10,10 @@ import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
+import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.Verdict;
@@ -324,7 +326,13 @@ final class SimNode implements LeaderLog, LastHeard {
         } else if (notice instanceof Notice.SessionEnded ended) {
             postToTick(() -> ticker.sessionEnded(ended.session()));
         } else {
-            cluster.network.send(() -> cluster.pushes.accept(notice));
+            SpareTokens spare =
+                    notice instanceof Notice.WaiterGranted granted
+                                    && machine.claimState(granted.session(), granted.number())
+                                            instanceof ClaimState.Holding holding
+                            ? machine.spareTokens(holding.hold())
+                            : SpareTokens.NONE;
+            cluster.network.send(() -> cluster.pushes.accept(notice, spare));
         }
     }
 
@@ -415,7 +423,9 @@ final class SimNode implements LeaderLog, LastHeard {
                     if (command.kind().format() > machine.format()) {
                         answer(reply, new Reply.AskAgain(cluster.leaderHint()));
                     } else {
-                        propose(ofUser(command), verdict -> answer(reply, toReply(verdict)));
+                        propose(
+                                ofUser(command),
+                                verdict -> answer(reply, toReply(command, verdict)));
                     }
                 });
     }
@@ -448,10 +458,25 @@ final class SimNode implements LeaderLog, LastHeard {
         propose(new Command.ChangeUser(next), verdict -> userChangedInTerm = 0);
     }
 
-    private Reply toReply(Verdict verdict) {
+    private Reply toReply(Command command, Verdict verdict) {
         return verdict instanceof Verdict.Done done
-                ? new Reply.Done(done.outcome(), clusterClock.millis(now()))
+                ? new Reply.Done(
+                        done.outcome(),
+                        spareTokens(command, done.outcome()),
+                        clusterClock.millis(now()))
                 : new Reply.AskAgain(cluster.leaderHint());
+    }
+
+    /** They are read from the state when the entry has been applied. */
+    private SpareTokens spareTokens(Command command, Outcome outcome) {
+        if (command instanceof Command.Numbered request
+                && outcome instanceof Outcome.Granted granted) {
+            return machine.oldestHold(request.used().get(0))
+                    .filter(hold -> hold.token() == granted.token())
+                    .map(machine::spareTokens)
+                    .orElse(SpareTokens.NONE);
+        }
+        return SpareTokens.NONE;
     }
 
     private void answer(Consumer<Reply> to, Reply reply) {
@@ -472,7 +497,11 @@ final class SimNode implements LeaderLog, LastHeard {
             public void alive() {
                 Map<Long, ClaimState> states = new LinkedHashMap<>();
                 pending.forEach(each -> states.put(each, machine.claimState(session, each)));
-                answer(to, new Reply.Alive(states, clusterClock.millis(now())));
+                long clockMillis = clusterClock.millis(now());
+                answer(
+                        to,
+                        new Reply.Alive(
+                                states, machine.recalls(session, clockMillis), clockMillis));
             }
 
             @Override

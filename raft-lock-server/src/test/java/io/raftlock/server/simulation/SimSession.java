@@ -9,11 +9,14 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.SpareTokens;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,7 +42,7 @@ final class SimSession {
 
     private final boolean leisurely;
     private final List<SimThread> threads = new ArrayList<>();
-    private final Map<Long, Consumer<Outcome>> unanswered = new TreeMap<>();
+    private final Map<Long, Consumer<Reply.Done>> unanswered = new TreeMap<>();
     private SessionId id;
     private long leaseUntilNanos;
     private double clockAtZero = Double.MAX_VALUE;
@@ -123,7 +126,8 @@ final class SimSession {
             return;
         }
         Command open =
-                new Command.OpenSession(secret, ttlMillis, new ClientMetadata("sim", "sim", 1));
+                new Command.OpenSession(
+                        secret, ttlMillis, new ClientMetadata("sim-" + ttlMillis % 2, "sim", 1));
         SimNode to = node();
         cluster.network.send(() -> to.request(open, null, reply -> opened(reply, firstSentNanos)));
         retry(() -> open(firstSentNanos));
@@ -175,6 +179,7 @@ final class SimSession {
                 .forEach(thread -> granted.put(thread, thread.number()));
         long sentNanos = client.now();
         SimNode to = node();
+        Set<Recall> due = cluster.history.recalls(id).of(id);
         boolean[] answered = {false};
         cluster.network.send(
                 () ->
@@ -184,6 +189,7 @@ final class SimSession {
                                 reply -> {
                                     kept(reply, sentNanos, answered);
                                     checkTold(reply, granted);
+                                    checkRepeated(reply, due);
                                 }));
         client.timeline.inMillis(
                 ttlMillis / 8,
@@ -201,6 +207,7 @@ final class SimSession {
         }
         if (reply instanceof Reply.Alive alive) {
             answered[0] = true;
+            alive.recalls().forEach(this::recalled);
             heard(sentNanos, alive.clockMillis());
             threads.forEach(thread -> thread.learn(alive.pending()));
         } else if (reply instanceof Reply.Expired) {
@@ -220,6 +227,19 @@ final class SimSession {
                                     !thread.isQueued() || thread.number() != number,
                                     "%s waits for a lock that it has",
                                     thread));
+        }
+    }
+
+    /**
+     * Nobody waits for a cached lock because a push was lost: the next keep-alive has the recall.
+     */
+    private void checkRepeated(Reply reply, Set<Recall> due) {
+        if (reply instanceof Reply.Alive alive && !due.isEmpty()) {
+            due.retainAll(cluster.history.recalls(id).of(id));
+            require(
+                    alive.recalls().containsAll(due) || !cluster.history.isAlive(id),
+                    "a keep-alive does not repeat %s",
+                    due);
         }
     }
 
@@ -281,6 +301,11 @@ final class SimSession {
 
     /** Asks until there is an answer, always under the same number. */
     void ask(Command.Numbered command, Consumer<Outcome> onAnswer) {
+        askForTokens(command, done -> onAnswer.accept(done.outcome()));
+    }
+
+    /** As {@link #ask}, where the answer can have spare tokens. */
+    void askForTokens(Command.Numbered command, Consumer<Reply.Done> onAnswer) {
         unanswered.put(command.number(), onAnswer);
         send(command);
     }
@@ -316,10 +341,10 @@ final class SimSession {
             return;
         }
         heard(sentNanos, done.clockMillis());
-        Consumer<Outcome> waiting = unanswered.get(command.number());
+        Consumer<Reply.Done> waiting = unanswered.get(command.number());
         if (waiting != null && isSettledBy(done.outcome())) {
             unanswered.remove(command.number());
-            waiting.accept(done.outcome());
+            waiting.accept(done);
         }
     }
 
@@ -332,13 +357,26 @@ final class SimSession {
         unanswered.remove(number);
     }
 
-    void pushed(Notice.WaiterGranted granted) {
-        if (!ending && granted.session().equals(id)) {
+    void pushed(Notice notice, SpareTokens spare) {
+        if (ending || !notice.session().equals(id)) {
+            return;
+        }
+        if (notice instanceof Notice.WaiterGranted granted) {
             threads.forEach(
                     thread ->
                             thread.granted(
-                                    granted.number(), granted.token(), granted.deadlineMillis()));
+                                    granted.number(),
+                                    granted.token(),
+                                    granted.deadlineMillis(),
+                                    spare));
+        } else if (notice instanceof Notice.HoldRecalled recalled) {
+            recalled(recalled.recall());
         }
+    }
+
+    private void recalled(Recall recall) {
+        client.simulation.takes().arrived(id, recall);
+        threads.forEach(thread -> thread.recalled(recall));
     }
 
     void checkBeliefs() {

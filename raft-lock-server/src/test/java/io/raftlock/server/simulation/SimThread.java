@@ -7,9 +7,12 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.simulation.Simulation.DetachedHold;
 
 import java.util.List;
@@ -23,6 +26,8 @@ final class SimThread {
         ASKED,
         QUEUED,
         HOLDING,
+        /** The lock stays with the client, and is not in use. */
+        CACHED,
         EXTENDING,
         ENDING
     }
@@ -33,6 +38,7 @@ final class SimThread {
                     ErrorCode.ALREADY_HELD,
                     ErrorCode.UPGRADE_NOT_ALLOWED,
                     ErrorCode.WRONG_KIND,
+                    ErrorCode.LIMIT_REACHED,
                     ErrorCode.NOT_HOLDER);
 
     private final SimSession session;
@@ -45,6 +51,7 @@ final class SimThread {
 
     private Stage stage = Stage.IDLE;
     private LockRequest lock;
+    private SimHold hold;
     private long number;
     private long token;
     private long deadlineMillis;
@@ -91,8 +98,11 @@ final class SimThread {
     boolean believesToHold() {
         boolean isHeld =
                 stage == Stage.HOLDING
+                        || stage == Stage.CACHED
                         || stage == Stage.EXTENDING && session.client().now() < earliestEndNanos;
-        return isHeld && (deadlineMillis == 0 || session.isBefore(deadlineMillis));
+        return isHeld
+                && (deadlineMillis == 0 || session.isBefore(deadlineMillis))
+                && !hold.isTakenAway();
     }
 
     /** Whether the log has granted what it waits for. */
@@ -114,13 +124,22 @@ final class SimThread {
     }
 
     private void act() {
-        if (session.client().isDead() || session.isOver()) {
+        if (session.client().isDead()) {
+            return;
+        }
+        // Callers take cached locks by themselves, before anybody else may have looked at the
+        // lease.
+        if (stage == Stage.CACHED && wantsToKeep() && hold.take(token)) {
+            stage = Stage.HOLDING;
+        }
+        if (session.isOver()) {
             return;
         }
         switch (stage) {
             case IDLE -> begin();
             case ASKED, QUEUED -> perhapsGiveUp();
             case HOLDING -> useOrRelease();
+            case CACHED -> giveBack();
             case EXTENDING, ENDING -> {}
         }
         session.client().timeline.inMillis(pauseMillis(), this::act);
@@ -154,10 +173,12 @@ final class SimThread {
         lock = chooseLock();
         long answered = session.answeredUpTo();
         number = session.nextNumber();
-        long asked = number;
-        session.ask(
-                new Command.Acquire(session.id(), number, answered, chance.percent(80), lock),
-                outcome -> acquireAnswered(asked, outcome));
+        claim(new Command.Acquire(session.id(), number, answered, chance.percent(80), lock));
+    }
+
+    private void claim(Command.Numbered command) {
+        hold = new SimHold(session, new Claim(session.id(), number, lock));
+        session.askForTokens(command, done -> acquireAnswered(command.number(), done));
     }
 
     /** Counts a latch down, or changes the permits of a semaphore. */
@@ -191,10 +212,13 @@ final class SimThread {
         }
         List<SimLock> locks = session.client().locks();
         SimLock any = chance.oneOf(locks).at(session.client().now());
+        if (workload == Schedule.Workload.CACHED_LOCKS && chance.percent(70)) {
+            return new LockRequest(any.name(), owner, 0, "").withCaching(true, List.of());
+        }
         LockMode mode = any.mode(chance);
         long maxHoldMillis = maxHoldMillis();
         AcquireTerms terms =
-                workload == Schedule.Workload.SETS_AND_RESERVATIONS
+                workload.hasReservations()
                         ? any.terms(chance, locks, maxHoldMillis)
                         : AcquireTerms.NONE;
         return new LockRequest(any.name(), owner, maxHoldMillis, "", mode, terms);
@@ -204,28 +228,27 @@ final class SimThread {
         return chance.percent(30) ? chance.between(100, 3_000) : 0;
     }
 
-    private void takeUp(DetachedHold hold) {
+    private void takeUp(DetachedHold detached) {
         stage = Stage.ASKED;
-        lock = new LockRequest(hold.name(), owner, maxHoldMillis(), "");
+        lock = new LockRequest(detached.name(), owner, maxHoldMillis(), "");
         long answered = session.answeredUpTo();
         number = session.nextNumber();
-        long asked = number;
-        session.ask(
+        claim(
                 new Command.TakeUp(
-                        session.id(), number, answered, lock, hold.token(), hold.secret()),
-                outcome -> acquireAnswered(asked, outcome));
+                        session.id(), number, answered, lock, detached.token(), detached.secret()));
     }
 
     private boolean holdsReadWriteLock() {
         return stage == Stage.HOLDING && lock.mode().kind() == LockMode.Kind.READ_WRITE;
     }
 
-    private void acquireAnswered(long asked, Outcome outcome) {
+    private void acquireAnswered(long asked, Reply.Done done) {
+        Outcome outcome = done.outcome();
         if (asked != number || stage != Stage.ASKED) {
             return;
         }
         if (outcome instanceof Outcome.Granted granted) {
-            granted(asked, granted.token(), granted.deadlineMillis());
+            granted(asked, granted.token(), granted.deadlineMillis(), done.spare());
         } else if (outcome instanceof Outcome.Queued) {
             stage = Stage.QUEUED;
         } else {
@@ -237,10 +260,11 @@ final class SimThread {
         }
     }
 
-    void granted(long asked, long newToken, long newDeadlineMillis) {
+    void granted(long asked, long newToken, long newDeadlineMillis, SpareTokens spare) {
         if (asked == number && (stage == Stage.ASKED || stage == Stage.QUEUED)) {
             session.settle(number);
             token = newToken;
+            hold.add(spare);
             deadlineMillis = newDeadlineMillis;
             stage = Stage.HOLDING;
         }
@@ -253,10 +277,39 @@ final class SimThread {
         }
         ClaimState state = pending.get(number);
         if (state instanceof ClaimState.Holding holding) {
-            granted(number, holding.hold().token(), holding.hold().deadlineMillis());
+            granted(
+                    number,
+                    holding.hold().token(),
+                    holding.hold().deadlineMillis(),
+                    SpareTokens.NONE);
         } else if (state instanceof ClaimState.Gone) {
             stage = Stage.IDLE; // was granted, and its lease has run out since
         }
+    }
+
+    void recalled(Recall recall) {
+        if (recall.number() == number) {
+            hold.recalled(recall);
+            if (stage == Stage.CACHED) {
+                giveBack();
+            }
+        }
+    }
+
+    private boolean wantsToKeep() {
+        return !session.client().isFinishing() && chance.percent(93);
+    }
+
+    /** Nobody waits for this release, so the owner's next acquire can overtake it. */
+    private void giveBack() {
+        stage = Stage.IDLE;
+        session.ask(
+                release(),
+                outcome ->
+                        require(
+                                outcome instanceof Outcome.Released,
+                                "the release of a cached lock is answered %s",
+                                outcome));
     }
 
     private void perhapsGiveUp() {
@@ -270,14 +323,16 @@ final class SimThread {
         if (!chance.percent(45)) {
             return;
         }
-        if (chance.percent(5)) {
+        if (hold.isCached() && wantsToKeep()) {
+            stage = Stage.CACHED;
+        } else if (chance.percent(5)) {
             cancel();
         } else if (canExtend() && chance.percent(30)) {
             extend();
         } else if (canDetach() && chance.percent(40)) {
             detach();
         } else {
-            release();
+            end(release());
         }
     }
 
@@ -289,14 +344,13 @@ final class SimThread {
     }
 
     private boolean canDetach() {
-        return workload == Schedule.Workload.SETS_AND_RESERVATIONS
-                && !lock.isSet()
-                && !session.client().isFinishing();
+        return workload.hasReservations() && !lock.isSet() && !session.client().isFinishing();
     }
 
     private void extend() {
         boolean believed = believesToHold();
         stage = Stage.EXTENDING;
+        hold.evict();
         long held = number;
         long answered = session.answeredUpTo();
         long holdMillis = chance.between(20, 2_000);
@@ -319,32 +373,36 @@ final class SimThread {
             deadlineMillis = granted.deadlineMillis();
             stage = Stage.HOLDING;
         } else {
-            require(!believed || deadlineMillis != 0, "a hold is not extended: %s", outcome);
+            require(
+                    !believed || deadlineMillis != 0 || hold.isForced(),
+                    "a hold is not extended: %s",
+                    outcome);
             stage = Stage.IDLE;
         }
     }
 
-    private void release() {
+    private Command.Release release() {
         long answered = session.answeredUpTo();
-        end(
-                new Command.Release(
-                        session.id(), session.nextNumber(), answered, anyName(), owner, token));
+        return new Command.Release(
+                session.id(), session.nextNumber(), answered, anyName(), owner, token);
     }
 
     private void detach() {
-        DetachedHold hold = new DetachedHold(lock.name(), token, chance.number() | 1);
-        session.client().simulation.detached(hold); // others may hear of it before the cluster does
+        DetachedHold detached = new DetachedHold(lock.name(), token, chance.number() | 1);
+        session.client()
+                .simulation
+                .detached(detached); // others may hear of it before the cluster does
         long answered = session.answeredUpTo();
         end(
                 new Command.DetachHold(
                         session.id(),
                         session.nextNumber(),
                         answered,
-                        hold.name(),
+                        detached.name(),
                         owner,
                         token,
                         chance.between(50, 3_000),
-                        hold.secret()));
+                        detached.secret()));
     }
 
     private void end(Command.Numbered command) {
@@ -356,11 +414,18 @@ final class SimThread {
 
     private void endAnswered(long held, boolean believed, Outcome outcome) {
         require(
-                !(outcome instanceof Outcome.Refused) || !believed || deadlineMillis != 0,
+                !(outcome instanceof Outcome.Refused)
+                        || !believed
+                        || deadlineMillis != 0
+                        || hold.isForced(),
                 "the end of a hold is answered %s",
                 outcome);
         require(held == number && stage == Stage.ENDING, "a thread does one thing at a time");
         stage = Stage.IDLE;
+        if (outcome instanceof Outcome.Refused && hold.isForced()) {
+            // A hold that could not be detached still stands.
+            cancel();
+        }
     }
 
     private void cancel() {

@@ -16,7 +16,7 @@ final class Simulation {
     record DetachedHold(LockName name, long token, long secret) {}
 
     /** What one run did. */
-    record Result(long steps, long entries, long grants, long trueMillis) {}
+    record Result(long steps, long entries, long grants, long takes, long trueMillis) {}
 
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long AFTER_FAULTS_MILLIS = 1_500;
@@ -29,6 +29,7 @@ final class Simulation {
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimLock> locks = new ArrayList<>();
     private final List<DetachedHold> detachedHolds = new ArrayList<>();
+    private final Takes takes;
     private final boolean quiet;
     private boolean faultsOver;
 
@@ -38,11 +39,12 @@ final class Simulation {
         quiet = chance.percent(35);
         network = new SimNetwork(timeline, chance);
         cluster = new SimCluster(timeline, chance, network, schedule.nodes());
-        cluster.pushes = notice -> clients.forEach(client -> client.pushed(notice));
+        takes = new Takes(cluster.history);
+        cluster.pushes = (notice, spare) -> clients.forEach(client -> client.pushed(notice, spare));
         for (int lock = 0; lock < schedule.locks(); lock++) {
             locks.add(
                     switch (schedule.workload()) {
-                        case MUTEXES, SETS_AND_RESERVATIONS -> SimLock.mutex(lock);
+                        case MUTEXES, SETS_AND_RESERVATIONS, CACHED_LOCKS -> SimLock.mutex(lock);
                         case SHARED_LOCKS -> SimLock.ofAnyKind(lock);
                         case COUNTS -> SimLock.counted(lock);
                     });
@@ -58,6 +60,10 @@ final class Simulation {
 
     List<SimLock> locks() {
         return locks;
+    }
+
+    Takes takes() {
+        return takes;
     }
 
     Schedule.Workload workload() {
@@ -88,6 +94,9 @@ final class Simulation {
             timeline.inMillis(at, () -> inflict(fault));
         }
         timeline.inMillis(at + AFTER_FAULTS_MILLIS, () -> faultsOver = true);
+        if (workload() == Schedule.Workload.CACHED_LOCKS) {
+            new SimOperator(cluster, locks).workFor(at + AFTER_FAULTS_MILLIS);
+        }
         while (!faultsOver) {
             step();
         }
@@ -96,6 +105,7 @@ final class Simulation {
                 timeline.steps(),
                 cluster.history.entries(),
                 cluster.history.grants(),
+                takes.count(),
                 TimeUnit.NANOSECONDS.toMillis(timeline.nowNanos()));
     }
 

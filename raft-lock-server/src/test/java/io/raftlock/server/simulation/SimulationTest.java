@@ -32,6 +32,7 @@ class SimulationTest {
         long steps = 0;
         long entries = 0;
         long grants = 0;
+        long takes = 0;
         long trueMillis = 0;
         long started = System.nanoTime();
         for (long seed = first; seed < first + schedules; seed++) {
@@ -39,19 +40,22 @@ class SimulationTest {
             steps += result.steps();
             entries += result.entries();
             grants += result.grants();
+            takes += result.takes();
             trueMillis += result.trueMillis();
         }
         System.out.printf(
                 "simulation: %,d steps in %,d schedules, %,d entries, %,d grants,"
-                        + " %,d s simulated in %,d ms%n",
+                        + " %,d takes of cached locks, %,d s simulated in %,d ms%n",
                 steps,
                 schedules,
                 entries,
                 grants,
+                takes,
                 trueMillis / 1_000,
                 (System.nanoTime() - started) / 1_000_000);
         assertThat(steps).isGreaterThan(10_000);
         assertThat(grants).isGreaterThan(schedules);
+        assertThat(takes).isGreaterThan(schedules);
     }
 
     private static Simulation.Result run(long seed) {

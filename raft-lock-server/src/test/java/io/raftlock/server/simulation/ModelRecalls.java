@@ -1,0 +1,188 @@
+package io.raftlock.server.simulation;
+
+import static io.raftlock.server.simulation.Violation.require;
+
+import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.LockRecord;
+import io.raftlock.server.lock.Notice;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Recall;
+import io.raftlock.server.lock.SessionRecord;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The spare tokens and the recalls of the model, also of holds that have ended. */
+final class ModelRecalls {
+    /** What a holder has to stop after its grace. */
+    private static final long STOP_MILLIS = 500;
+
+    private final ModelLocks locks;
+    private final Consumer<Notice> notices;
+    private final Map<Claim, Recall> recalls = new HashMap<>();
+    private final Map<Claim, List<SpareTokens>> ranges = new HashMap<>();
+    private final Set<Claim> askedInThisEntry = new HashSet<>();
+
+    ModelRecalls(ModelLocks locks, Consumer<Notice> notices) {
+        this.locks = locks;
+        this.notices = notices;
+    }
+
+    // -- spare tokens
+
+    void askForTokens(Claim claim) {
+        if (claim.lock().terms().isCached()) {
+            askedInThisEntry.add(claim);
+        }
+    }
+
+    /**
+     * Those who asked get the rest of the entry, if they have their locks and nobody wants them.
+     */
+    void entryEnded(SpareTokens rest) {
+        for (Claim claim : askedInThisEntry) {
+            if (!recalls.containsKey(claim) && locks.get(claim.name()).queue().isEmpty()) {
+                holdOf(claim)
+                        .filter(hold -> hold.deadlineMillis() == 0)
+                        .ifPresent(hold -> give(hold, rest));
+            }
+        }
+        askedInThisEntry.clear();
+    }
+
+    private void give(Grant hold, SpareTokens range) {
+        ranges.computeIfAbsent(hold.claim(), any -> new ArrayList<>()).add(range);
+        locks.replace(hold, new Grant(hold.claim(), hold.token(), hold.sinceMillis(), 0, range));
+    }
+
+    boolean wasGiven(Claim claim, long token) {
+        return ranges.getOrDefault(claim, List.of()).stream()
+                .anyMatch(range -> token >= range.first() && token < range.first() + range.count());
+    }
+
+    private boolean isCached(Grant hold) {
+        return ranges.containsKey(hold.claim()) && hold.deadlineMillis() == 0;
+    }
+
+    private Optional<Grant> holdOf(Claim claim) {
+        return locks.get(claim.name()).holdOf(claim.session(), claim.number());
+    }
+
+    // -- recalls
+
+    /** Somebody asks for the lock. */
+    void wanted(LockName name) {
+        for (Grant hold : locks.get(name).holds()) {
+            if (isCached(hold) && !recalls.containsKey(hold.claim())) {
+                recall(hold, 0, "");
+            }
+        }
+    }
+
+    Outcome force(Command.ForceRelease force, long clockMillis) {
+        long token = force.token();
+        List<Grant> meant =
+                locks.get(force.name()).holds().stream()
+                        .filter(
+                                hold ->
+                                        token == 0
+                                                || token >= hold.token()
+                                                        && token <= hold.lastToken())
+                        .toList();
+        long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
+        for (Grant hold : meant) {
+            long endMillis = graceEndMillis + (hold.isReservation() ? 0 : STOP_MILLIS);
+            if (!hold.isReservation() && endMillis < latestEndMillis(hold.claim())) {
+                recall(hold, graceEndMillis, force.reason());
+            }
+            if (!isCached(hold)
+                    && (hold.deadlineMillis() == 0 || endMillis < hold.deadlineMillis())) {
+                locks.setDeadline(hold, endMillis);
+            }
+        }
+        return meant.isEmpty() ? new Outcome.Refused(ErrorCode.NOT_HOLDER) : new Outcome.Done();
+    }
+
+    private void recall(Grant hold, long graceEndMillis, String reason) {
+        Recall recall = new Recall(hold.claim().number(), hold.token(), graceEndMillis, false);
+        recalls.put(hold.claim(), recall);
+        notices.accept(new Notice.HoldRecalled(hold.claim().session(), recall, reason));
+    }
+
+    boolean isForced(Claim claim) {
+        return latestEndMillis(claim) != Long.MAX_VALUE;
+    }
+
+    /** Returns the end that an operator has set, or the highest number. */
+    long latestEndMillis(Claim claim) {
+        Recall recall = recalls.get(claim);
+        return recall == null || recall.graceEndMillis() == 0
+                ? Long.MAX_VALUE
+                : recall.graceEndMillis() + STOP_MILLIS;
+    }
+
+    /** The time of a hold is over. Returns what its client is told. */
+    EndReason expire(Grant hold) {
+        if (!isForced(hold.claim())) {
+            return EndReason.MAX_HOLD_REACHED;
+        }
+        recalls.compute(
+                hold.claim(),
+                (claim, open) ->
+                        new Recall(open.number(), open.token(), open.graceEndMillis(), true));
+        return EndReason.FORCED;
+    }
+
+    /** Whether the cluster has ended the hold for an operator. */
+    boolean isEnforced(Claim claim) {
+        return recalls.containsKey(claim) && recalls.get(claim).isEnforced();
+    }
+
+    /** Returns what the client of a session has to be told. */
+    Set<Recall> of(SessionId session) {
+        Set<Recall> own = new HashSet<>();
+        recalls.forEach(
+                (claim, recall) -> {
+                    if (claim.session().equals(session)
+                            && (recall.isEnforced() || holdOf(claim).isPresent())) {
+                        own.add(recall);
+                    }
+                });
+        return own;
+    }
+
+    void compareWith(Snapshot state) {
+        for (SessionRecord session : state.sessions()) {
+            Set<Recall> own = of(session.id());
+            require(
+                    own.equals(Set.copyOf(session.recalls())),
+                    "the recalls are %s instead of %s",
+                    session.recalls(),
+                    own);
+        }
+        for (LockRecord lock : state.locks()) {
+            for (Grant hold : lock.holds()) {
+                require(
+                        !hold.isCached()
+                                || lock.waiters().isEmpty()
+                                || recalls.containsKey(hold.claim()),
+                        "%s is awaited, and nobody asks for it",
+                        hold);
+            }
+        }
+    }
+}
