@@ -56,7 +56,7 @@ final class BeliefCheck extends Check {
         List<Belief> beliefs = new ArrayList<>();
         for (Operation call : calls) {
             Event.Returned returned = call.returned();
-            boolean granted = call.isAcquire() && call.isOk();
+            boolean granted = call.isGranted();
             // If the first answer to a request was lost, the hold belongs to its retry.
             if (returned != null && (granted || !history.beliefs(call.call()).isEmpty())) {
                 long from = returned.atNanos();

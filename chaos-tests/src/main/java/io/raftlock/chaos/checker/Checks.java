@@ -30,7 +30,9 @@ public final class Checks {
                     new MemberChangeCheck(),
                     new LockSetCheck(),
                     new DetachedHoldCheck(),
-                    new LatchCheck());
+                    new LatchCheck(),
+                    new CachedTakeCheck(),
+                    new RecallCheck());
 
     private Checks() {}
 }

@@ -67,7 +67,7 @@ public final class Evidence {
         }
     }
 
-    private boolean isOfClient(LoggedHold held, String client) {
+    boolean isOfClient(LoggedHold held, String client) {
         SessionLife session = ledger.sessions().get(held.session());
         return session != null && session.client().equals(client);
     }
@@ -88,6 +88,12 @@ public final class Evidence {
     List<LoggedHold> holdsOf(Operation acquire) {
         List<LoggedHold> named = ledger.holdsOf(acquire.call());
         return named.isEmpty() ? unnamed.getOrDefault(acquire.call(), List.of()) : named;
+    }
+
+    /** Returns the hold whose spare token a call got, or null if it got none. */
+    @Nullable LoggedHold takenAgainBy(Operation call) {
+        LoggedHold held = call.isGranted() ? ledger.holdCovering(call.lock(), call.token()) : null;
+        return held == null || held.token() == call.token() ? null : held;
     }
 
     /** Returns the hold that a call releases, or null if the log does not have it. */

@@ -64,7 +64,7 @@ public final class FencedStoreCheck extends Check {
                         "the store of %s accepted token %d of %s after it had seen a higher one",
                         stored, findings);
             }
-            if (evidence.ledger().hold(lock, stored.token()) == null) {
+            if (evidence.ledger().holdCovering(lock, stored.token()) == null) {
                 report(
                         "the store of %s accepted token %d of %s, which was never granted",
                         stored, findings);

@@ -62,7 +62,7 @@ public final class LivenessCheck extends Check {
 
     private static long[] okAnswers(RunHistory history) {
         return history.operations().stream()
-                .filter(Operation::isOk)
+                .filter(call -> call.isOk() && !call.isCached())
                 .mapToLong(Operation::returnedNanos)
                 .sorted()
                 .toArray();

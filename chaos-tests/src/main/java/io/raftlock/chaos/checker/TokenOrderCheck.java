@@ -20,7 +20,8 @@ final class TokenOrderCheck extends Check {
                 .byLock()
                 .forEach(
                         (lock, calls) -> {
-                            if (evidence.ledger().isPlain(lock)) {
+                            if (evidence.ledger().isPlain(lock)
+                                    && !evidence.ledger().isCached(lock)) {
                                 check(lock, calls, evidence, findings);
                             }
                         });

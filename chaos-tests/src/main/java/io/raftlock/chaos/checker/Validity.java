@@ -33,6 +33,7 @@ public record Validity(List<String> reasons) {
         List<String> reasons = new ArrayList<>();
         evidence.history().problems().forEach(problem -> reasons.add("recorder: " + problem));
         checkProgress(evidence.history(), reasons);
+        checkCache(evidence, reasons);
         checkProofs(evidence, reasons);
         checkLeaders(evidence, reasons);
         checkLedger(evidence, reasons);
@@ -76,6 +77,15 @@ public record Validity(List<String> reasons) {
                         .anyMatch(nanos -> nanos >= fromNanos && nanos < toNanos);
         if (!any) {
             reasons.add("no %s was OK %s the faults".formatted(action, when));
+        }
+    }
+
+    private static void checkCache(Evidence evidence, List<String> reasons) {
+        List<Operation> calls =
+                evidence.history().operations().stream().filter(Operation::isCached).toList();
+        if (!calls.isEmpty()
+                && calls.stream().allMatch(call -> evidence.takenAgainBy(call) == null)) {
+            reasons.add("no lock was taken from a cache");
         }
     }
 

@@ -197,9 +197,12 @@ public final class ClientProcess implements Victim, AutoCloseable {
     }
 
     private List<String> command(ClientSettings settings) {
-        List<String> flags = new ArrayList<>(JVM_FLAGS);
-        flags.addAll(setup.jvmFlags());
-        return host.java(flags, ClientMain.class, settings.toArguments());
+        List<String> command =
+                new ArrayList<>(host.java(JVM_FLAGS, ClientMain.class, settings.toArguments()));
+        int classPath = command.indexOf("-cp") + 1;
+        setup.patches()
+                .forEach(patch -> command.set(classPath, patch + ":" + command.get(classPath)));
+        return command;
     }
 
     private ClientLife last() {

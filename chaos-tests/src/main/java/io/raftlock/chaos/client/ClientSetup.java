@@ -10,7 +10,7 @@ import java.util.Map;
  * @param seed of the first life. Later lives have other seeds
  * @param endpoints of the nodes, as host:port
  * @param folder for its error output
- * @param jvmFlags additional flags
+ * @param patches folders with classes that replace the original ones
  * @param environment variables in addition to those of the driver
  */
 public record ClientSetup(
@@ -18,11 +18,11 @@ public record ClientSetup(
         long seed,
         List<String> endpoints,
         Path folder,
-        List<String> jvmFlags,
+        List<Path> patches,
         Map<String, String> environment) {
     public ClientSetup {
         endpoints = List.copyOf(endpoints);
-        jvmFlags = List.copyOf(jvmFlags);
+        patches = List.copyOf(patches);
         environment = Map.copyOf(environment);
     }
 }

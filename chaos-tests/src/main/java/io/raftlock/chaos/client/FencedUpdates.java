@@ -28,19 +28,20 @@ final class FencedUpdates implements Workload {
         Optional<Holding> taken = FencedMutex.acquire(actor, lock);
         client.look();
         if (taken.isPresent()) {
-            update(taken.get());
+            try {
+                update(actor, store, taken.get());
+            } finally {
+                taken.get().release();
+            }
         }
     }
 
-    private void update(Holding holding) throws InterruptedException, TimeoutException {
-        try {
-            long version = store.read(holding.lock(), holding.token());
-            if (version != 0) {
-                holding.keep(actor.randomNanos(LONGEST_PAUSE_MILLIS));
-                store.write(holding.lock(), holding.token(), holding.call(), version);
-            }
-        } finally {
-            holding.release();
+    static void update(Actor actor, StoreClient store, Holding holding)
+            throws InterruptedException, TimeoutException {
+        long version = store.read(holding.lock(), holding.token());
+        if (version != 0) {
+            holding.keep(actor.randomNanos(LONGEST_PAUSE_MILLIS));
+            store.write(holding.lock(), holding.token(), holding.call(), version);
         }
     }
 }

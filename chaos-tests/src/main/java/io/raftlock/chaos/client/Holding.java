@@ -71,8 +71,13 @@ final class Holding {
 
     /** Releases the lock. */
     void release() {
+        release(Action.RELEASE);
+    }
+
+    /** Releases the lock, and reports that as this kind of call. */
+    void release(Action action) {
         stopUsing();
-        long release = actor.calls().invoked(actor.number(), Action.RELEASE, lock, token);
+        long release = actor.calls().invoked(actor.number(), action, lock, token);
         actor.calls().returned(release, held.release());
     }
 

@@ -20,6 +20,8 @@ public enum WorkloadKind {
     LATCH,
     /** Takes several locks together, and detaches holds and takes them up. */
     LOCK_SETS,
+    /** Takes locks again and again that stay with their client, while others ask for them. */
+    CACHED_LOCKS,
     /** Is silent for about a TTL, reconnects, or closes with held locks. */
     SESSIONS,
     /** Holds many of thousands of locks in many sessions. */

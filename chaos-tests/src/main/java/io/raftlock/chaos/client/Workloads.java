@@ -28,6 +28,8 @@ final class Workloads {
             case RESIZED_SEMAPHORE -> new ResizedPermits(actor, clients);
             case LATCH -> new LatchRounds(actor, clients);
             case LOCK_SETS -> new SetsAndDetachedHolds(actor, clients);
+            case CACHED_LOCKS ->
+                    new CachedTakes(actor, actor.number() < 2 ? shared() : clients.open(), store);
             case SESSIONS -> new SilentSessions(actor, clients, nodes);
             case MANY_KEYS -> new ManyKeys(actor, clients);
             case HOLDER_READS -> new HolderReads(actor, nodes);

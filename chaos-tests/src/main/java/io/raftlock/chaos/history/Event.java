@@ -43,6 +43,12 @@ public sealed interface Event {
         /** Reenters a lock that the same owner holds, which sends no request. */
         REENTER,
         RELEASE,
+        /**
+         * Acquires a lock that may stay with the client. Carries no id, and may send no request.
+         */
+        CACHED_LOCK,
+        /** Releases such a lock, which may send no request either. */
+        CACHED_RELEASE,
         /** Ends a hold, and leaves the lock taken for a while. */
         DETACH,
         /** Takes up a hold that was detached. */

@@ -71,12 +71,31 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
         return result() == Result.OK;
     }
 
-    /** Whether the call acquires a lock, without reentries and retries. */
+    /** Whether the client may have answered the call from its cache. */
+    public boolean isCached() {
+        return action() == Action.CACHED_LOCK || action() == Action.CACHED_RELEASE;
+    }
+
+    /** Whether the call acquires a lock, without reentries, retries and cached locks. */
     public boolean isAcquire() {
         return switch (action()) {
             case LOCK, TRY_LOCK, TIMED_LOCK, TAKE_UP -> true;
-            case REENTER, RELEASE, DETACH, COUNT_DOWN, AWAIT, RESIZE, RETRY -> false;
+            case REENTER,
+                    RELEASE,
+                    CACHED_LOCK,
+                    CACHED_RELEASE,
+                    DETACH,
+                    COUNT_DOWN,
+                    AWAIT,
+                    RESIZE,
+                    RETRY ->
+                    false;
         };
+    }
+
+    /** Whether the call returned a new hold, from the cluster or from the cache. */
+    public boolean isGranted() {
+        return isOk() && (isAcquire() || action() == Action.CACHED_LOCK);
     }
 
     /** Returns the number in the answer, such as the granted token, or else that in the request. */

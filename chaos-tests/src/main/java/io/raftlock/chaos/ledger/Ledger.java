@@ -30,6 +30,7 @@ public final class Ledger {
     private final Map<Long, SessionLife> sessions;
     private final List<String> anomalies;
     private final Sharing sharing;
+    private final CachedHolds cached;
     private final long records;
 
     private final Map<String, List<LoggedHold>> holdsByLock = new TreeMap<>();
@@ -51,6 +52,7 @@ public final class Ledger {
         this.problems = problems;
         this.records = records;
         clock = replay.clock();
+        cached = replay.cached();
         digests = replay.digests();
         sessions = replay.sessions();
         anomalies = replay.holds().anomalies();
@@ -205,6 +207,23 @@ public final class Ledger {
     /** Returns the hold with a token. Only holds of a shared lock can have the same token. */
     public @Nullable LoggedHold hold(String lock, long token) {
         return holdsByToken.get(new Hold(lock, token));
+    }
+
+    /** Returns the hold that got a token, with its grant or to spare. */
+    public @Nullable LoggedHold holdCovering(String lock, long token) {
+        return hold(lock, cached.grantedToken(lock, token));
+    }
+
+    /**
+     * Whether the lock was to stay with a client at any time. Then the log lacks some of its uses.
+     */
+    public boolean isCached(String lock) {
+        return cached.include(lock);
+    }
+
+    /** Returns the last position of the entry that recalled a hold, or empty if none did. */
+    public Optional<Long> recalled(LoggedHold hold) {
+        return cached.recalled(hold);
     }
 
     /** Returns the holds of a call. A correct cluster grants at most one. */

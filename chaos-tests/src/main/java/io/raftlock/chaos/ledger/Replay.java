@@ -32,6 +32,7 @@ final class Replay {
     private final Map<Long, SessionLife> sessions = new LinkedHashMap<>();
     private final Map<NumberOf, NumberedCommand> requests = new LinkedHashMap<>();
     private final ClockHistory clock = new ClockHistory();
+    private final CachedHolds cached = new CachedHolds();
     private long lastTerm;
 
     private record NumberOf(long session, long number) {}
@@ -51,6 +52,7 @@ final class Replay {
             Applied applied = state.apply(index, entry);
             clock.add(index, state.clockMillis());
             track(index, entry.commands(), applied);
+            cached.track(entry, applied, state);
         } catch (RuntimeException e) {
             problems.unreadable(index, e);
             return false;
@@ -140,6 +142,8 @@ final class Replay {
             case RESET_TTL -> sawCommand(((Command.ResetTtl) command).session().value(), position);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
+                    ACQUIRE_WITH_CACHING,
+                    RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
                     EXTEND_HOLD,
@@ -155,6 +159,8 @@ final class Replay {
                     RAISE_FORMAT,
                     SET_MEMBERSHIP,
                     CHANGE_USER,
+                    FORCE_RELEASE,
+                    SET_QUOTA,
                     MALFORMED -> {}
         }
     }
@@ -248,6 +254,10 @@ final class Replay {
 
     Map<Long, String> digests() {
         return digests;
+    }
+
+    CachedHolds cached() {
+        return cached;
     }
 
     HoldTracker holds() {

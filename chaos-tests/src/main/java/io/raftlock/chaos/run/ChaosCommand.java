@@ -128,7 +128,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--sabotage",
             defaultValue = "",
             paramLabel = "NAME",
-            description = "Run nodes with a planted bug. An unknown name lists all.")
+            description = "Run nodes or clients with a planted bug. An unknown name lists all.")
     private String sabotage = "";
 
     @Option(

@@ -144,7 +144,7 @@ public final class ChaosRun {
         if (options.sabotage().isEmpty()) {
             return NodeProgram.built();
         }
-        Path classes = options.folder().resolve("sabotage");
+        Path classes = Sabotage.folderOf(options.folder());
         Sabotage.compile(options.sabotage(), classes);
         return NodeProgram.built().patchedBy(classes);
     }

@@ -52,6 +52,7 @@ final class Clients {
                             SEMAPHORE,
                             RESIZED_SEMAPHORE,
                             LATCH,
+                            CACHED_LOCKS,
                             LOCK_SETS ->
                             TTL_MILLIS;
                     case FAIR_QUEUE, MANY_KEYS, HOLDER_READS, RETRIES, SWEEP -> LONG_TTL_MILLIS;

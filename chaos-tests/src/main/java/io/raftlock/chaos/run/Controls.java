@@ -71,7 +71,17 @@ final class Controls {
                     new Control(
                             "control-sets", "A_DETACHED_HOLD_ENDS_AT_ONCE", true, List.of(11, 20)),
                     new Control(
-                            "control-disk", "WIPED_NODES_VOTE_AGAIN", true, List.of(2, 3, 5, 8)));
+                            "control-disk", "WIPED_NODES_VOTE_AGAIN", true, List.of(2, 3, 5, 8)),
+                    new Control(
+                            "control-recalls",
+                            "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
+                            true,
+                            List.of(23)),
+                    new Control(
+                            "control-leases",
+                            "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
+                            true,
+                            List.of(22)));
 
     private Controls() {}
 

@@ -188,7 +188,7 @@ final class RunProcesses implements AutoCloseable {
                 seed,
                 endpoints,
                 folder.resolve(name),
-                List.of(),
+                Stream.of(Sabotage.folderOf(folder)).filter(Files::exists).toList(),
                 Shim.environment(clock.<Shim>map(each -> each).stream().toList()));
     }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bugs to plant into nodes, to verify that the checks find them. Each is a change to a source file
- * that is compiled when a run begins. The product has no switches for them.
+ * Bugs to plant into nodes or clients, to verify that the checks find them. Each is a change to a
+ * source file that is compiled when a run begins. The product has no switches for them.
  */
 public final class Sabotage {
     /** System property with the folder of the server's sources. */
@@ -49,28 +49,43 @@ public final class Sabotage {
                     new SourceChange(
                             "net/RequestRouter",
                             List.of(
-                                    "if (!log.isLeading()) {",
-                                    "if (!log.isLeading() && request.kind() != Request.Kind.ATTACH"
-                                            + " && request.kind() != Request.Kind.KEEP_ALIVE) {",
+                                    "if (leads(from, callId)) {\n                    routeToSession",
+                                    "if (frame.request() instanceof Request.Attach"
+                                            + " || frame.request() instanceof Request.KeepAlive"
+                                            + " || leads(from, callId)) { routeToSession",
                                     "if (sessions.isOpen(session, line)) {",
                                     "if (true) {",
-                                    """
-                                                keepAlives.ask(
-                                                        request.session(),
-                                                        reply(
-                                                                from,
-                                                                callId,
-                                                                request.session(),
-                                                                () -> from.send(answer(frame, state -> keptAlive(state, request)))));
-                                    """,
-                                    """
-                                                reply(
-                                                                from,
-                                                                callId,
-                                                                request.session(),
-                                                                () -> from.send(answer(frame, state -> keptAlive(state, request))))
-                                                        .alive();
-                                    """)));
+                                    "keepAlives.ask(\n                    request.session(),\n                    reply(\n",
+                                    "(reply(",
+                                    "answers.keptAlive(from, frame, request)));",
+                                    "answers.keptAlive(from, frame, request))).alive();")));
+
+    /** Bugs of the client. It checks the lease of a take twice, so that takes two changes. */
+    private static final Map<String, List<SourceChange>> OF_CLIENTS =
+            Map.of(
+                    "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
+                            List.of(
+                                    new SourceChange(
+                                            "client/SessionHolds",
+                                            List.of(
+                                                    "Hold hold = uncached(recall.number());",
+                                                    // A recall is forgotten if it finds the lock in
+                                                    // use.
+                                                    "if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"
+                                                            + " Hold hold = uncached(recall.number());"))),
+                    "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
+                            List.of(
+                                    new SourceChange(
+                                            "client/LockCache",
+                                            List.of("session.suspectInNanos(now) > 0", "true")),
+                                    new SourceChange(
+                                            "client/Hold",
+                                            List.of(
+                                                    "return lender.isLeaseLive(now) ?",
+                                                    "return cached != null || lender.isLeaseLive(now) ?"))));
+
+    /** Seen from those of the server. */
+    private static final String CLIENT_SOURCES = "../../../../raft-lock-client/src/main/java";
 
     private static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
 
@@ -79,6 +94,7 @@ public final class Sabotage {
     /** Returns the names of all bugs. */
     public static List<String> names() {
         List<String> names = new ArrayList<>(OWN.keySet());
+        names.addAll(OF_CLIENTS.keySet());
         Arrays.stream(Mutation.values())
                 .filter(each -> !each.change().file().startsWith("simulation/"))
                 .forEach(each -> names.add(each.name()));
@@ -88,7 +104,7 @@ public final class Sabotage {
     /**
      * Compiles the classes with a bug.
      *
-     * @param folder for the classes, which precede the original ones on the node's class path
+     * @param folder for the classes, which precede the original ones on the class paths
      * @throws IllegalArgumentException if there is no such bug
      */
     static void compile(String name, Path folder) throws IOException {
@@ -96,9 +112,30 @@ public final class Sabotage {
             throw new IllegalArgumentException(
                     "no sabotage %s: there are %s".formatted(name, String.join(", ", names())));
         }
-        SourceChange own = OWN.get(name);
-        SourceChange change = own == null ? Mutation.valueOf(name).change() : own;
         Path sources = Path.of(System.getProperty(SOURCES_PROPERTY, DEFAULT_SOURCES));
+        for (SourceChange change : changes(name)) {
+            compile(
+                    change,
+                    change.isOfClient() ? sources.resolve(CLIENT_SOURCES) : sources,
+                    folder);
+        }
+    }
+
+    private static List<SourceChange> changes(String name) {
+        List<SourceChange> ofClients = OF_CLIENTS.get(name);
+        if (ofClients != null) {
+            return ofClients;
+        }
+        SourceChange own = OWN.get(name);
+        return List.of(own == null ? Mutation.valueOf(name).change() : own);
+    }
+
+    /** Returns where a run keeps the classes with its bug. */
+    static Path folderOf(Path run) {
+        return run.resolve("sabotage").toAbsolutePath();
+    }
+
+    private static void compile(SourceChange change, Path sources, Path folder) throws IOException {
         for (Map.Entry<String, byte[]> each : change.compiled(sources).entrySet()) {
             Path file = folder.resolve(each.getKey().replace('.', '/') + ".class");
             Files.createDirectories(file.getParent());

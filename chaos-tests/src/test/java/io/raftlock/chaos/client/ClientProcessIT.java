@@ -45,7 +45,7 @@ class ClientProcessIT {
     private static final Duration STOP_BOUND = Duration.ofSeconds(10);
     private static final int AT_ONCE = 3;
     private static final Set<Action> ACQUIRES =
-            EnumSet.of(Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK);
+            EnumSet.of(Action.CACHED_LOCK, Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK);
     private static final Pattern SHARED = Pattern.compile("(read-write|semaphore|resized)/.*");
     private static final Duration WORK = Duration.ofSeconds(3);
     private static final Path FOLDER =
@@ -249,6 +249,14 @@ class ClientProcessIT {
                             Action.TIMED_LOCK,
                             Action.RESIZE,
                             Action.RELEASE);
+            case CACHED_LOCKS ->
+                    EnumSet.of(
+                            Action.LOCK,
+                            Action.TRY_LOCK,
+                            Action.TIMED_LOCK,
+                            Action.RELEASE,
+                            Action.CACHED_LOCK,
+                            Action.CACHED_RELEASE);
             case LATCH -> EnumSet.of(Action.COUNT_DOWN, Action.AWAIT);
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case SESSIONS -> EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);

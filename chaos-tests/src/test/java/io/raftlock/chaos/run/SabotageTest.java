@@ -82,6 +82,7 @@ class SabotageTest {
                         "RESIZED_SEMAPHORE",
                         "LATCH",
                         "LOCK_SETS",
+                        "CACHED_LOCKS",
                         "SESSIONS",
                         "MANY_KEYS",
                         "HOLDER_READS",

@@ -1,0 +1,90 @@
+package io.raftlock.chaos.checker;
+
+import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.LoggedHold;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Each take of a cached lock has a new and higher token, which the log gave to a hold of its
+ * client, and lies within that hold. That no two takes overlap is invariant 11.
+ */
+final class CachedTakeCheck extends Check {
+    CachedTakeCheck() {
+        super(
+                22,
+                "cached locks",
+                "a cached lock is taken within its hold, with a rising token that the log gave",
+                "takes");
+    }
+
+    @Override
+    void run(Evidence evidence, Findings findings) {
+        Scan scan =
+                new Scan(
+                        evidence,
+                        new PositionTimes(LogPositions.of(evidence)),
+                        new UnreliableClocks(evidence),
+                        findings);
+        for (List<Operation> calls : evidence.history().byLock().values()) {
+            if (calls.stream().anyMatch(Operation::isCached)) {
+                List<Operation> granted =
+                        calls.stream()
+                                .filter(Operation::isGranted)
+                                .sorted(Comparator.comparingLong(Operation::token))
+                                .toList();
+                granted.stream().filter(Operation::isCached).forEach(scan::checkHold);
+                scan.checkOrder(granted);
+            }
+        }
+    }
+
+    private record Scan(
+            Evidence evidence, PositionTimes times, UnreliableClocks clocks, Findings findings) {
+        void checkHold(Operation take) {
+            findings.examined();
+            LoggedHold held = evidence.ledger().holdCovering(take.lock(), take.token());
+            if (held == null || !evidence.isOfClient(held, take.client())) {
+                report(take, "which the log has not given to its client");
+                return;
+            }
+            // A pause can delay the report of the answer, so only a later look of the guard counts.
+            long believed = evidence.history().believedUntil(take.call()).orElse(0);
+            long usedNanos = believed > take.returnedNanos() ? believed : take.invokedNanos();
+            long endedBy = times.appliedByNanos(held.ended());
+            if (usedNanos > endedBy && !clocks.wereUnreliable(take.client(), endedBy, usedNanos)) {
+                report(
+                        take,
+                        "and had the lock %,d ms after the log had ended its hold: %s"
+                                .formatted((usedNanos - endedBy) / 1_000_000, held.how()));
+            }
+        }
+
+        void checkOrder(List<Operation> byToken) {
+            Operation latest = null;
+            long before = 0;
+            for (Operation call : byToken) {
+                if (call.token() == before) {
+                    report(call, "which another call got too");
+                } else if (latest != null
+                        && call.returnedNanos() < latest.invokedNanos()
+                        && !clocks.wereUnreliable(
+                                latest.client(), call.returnedNanos(), latest.invokedNanos())) {
+                    report(latest, "although %s had got %d before".formatted(call, call.token()));
+                }
+                before = call.token();
+                if (latest == null || call.invokedNanos() > latest.invokedNanos()) {
+                    latest = call;
+                }
+            }
+        }
+
+        private void report(Operation take, String wrong) {
+            findings.add(
+                    "%s got token %d, %s".formatted(take, take.token(), wrong),
+                    take.returnedNanos(),
+                    take.call());
+        }
+    }
+}
