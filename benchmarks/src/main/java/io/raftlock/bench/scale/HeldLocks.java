@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Locks that are held until this is closed. */
 final class HeldLocks implements Ballast {
+    static final String PREFIX = "held/";
+
     private static final Duration BOUND = Duration.ofMinutes(20);
 
     private final Clients clients;
@@ -22,7 +24,7 @@ final class HeldLocks implements Ballast {
         ManyLocks.each(
                 grants.size(),
                 total,
-                i -> clients.of(i).lock("held/" + i),
+                i -> clients.of(i).lock(PREFIX + i),
                 grant -> ManyLocks.kept(grants, grant),
                 BOUND);
     }

@@ -6,6 +6,7 @@ import io.raftlock.bench.server.Servers;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,11 @@ import java.util.concurrent.Callable;
         })
 public final class ScaleCommand implements Callable<Integer> {
     private static final int FAILED = 1;
+
+    @Parameters(
+            paramLabel = "SCENARIO",
+            description = "only these, named like their options, such as lists (default: all)")
+    private List<String> only = new ArrayList<>();
 
     @Option(
             names = "--idle",
@@ -58,6 +64,21 @@ public final class ScaleCommand implements Callable<Integer> {
             description =
                     "held at once; with snapshots and restarts of nodes (default: ${DEFAULT-VALUE})")
     private int locks;
+
+    @Option(
+            names = "--lists",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description =
+                    "held locks that \"raft-lock locks\" pages through beside acquires (default: ${DEFAULT-VALUE})")
+    private int listed;
+
+    @Option(
+            names = "--list-pairs",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "of measurements with and without lists (default: ${DEFAULT-VALUE})")
+    private int listPairs;
 
     @Option(
             names = "--waiters",
@@ -115,10 +136,17 @@ public final class ScaleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        List<Scenario> scenarios = scenarios();
+        List<String> known = scenarios.stream().map(Scenario::name).toList();
+        if (!known.containsAll(only)) {
+            System.err.printf("scale: found %s, expected some of %s%n", only, known);
+            return CommandLine.ExitCode.USAGE;
+        }
+        scenarios.removeIf(each -> !only.isEmpty() && !only.contains(each.name()));
         Path own = Files.createDirectories(folder.toAbsolutePath().normalize());
         Report report = new Report(own, System.out);
         int exit = 0;
-        for (Scenario scenario : scenarios()) {
+        for (Scenario scenario : scenarios) {
             try {
                 onNodes(own.resolve(scenario.name()), scenario, report);
             } catch (IllegalStateException e) {
@@ -137,6 +165,7 @@ public final class ScaleCommand implements Callable<Integer> {
         add(chosen, idle, new IdleScenario());
         add(chosen, sessions, new SessionsScenario(sessions, connections));
         add(chosen, locks, new LocksScenario(locks));
+        add(chosen, Math.min(listed, listPairs), new ListsScenario(listed, listPairs));
         add(chosen, waiters, new WaitersScenario(waiters));
         add(chosen, names, new NamesScenario(names));
         add(chosen, growthLocks, new GrowthScenario(Kind.LOCKS, growthLocks));
