@@ -8,6 +8,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.DurationText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,12 @@ final class ReleaseCommand extends LeaderCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
+        if (grace.toMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--grace: found %s, expected at most ten years"
+                            .formatted(DurationText.format(grace)));
+        }
         String why = fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
         LockView before = LockView.ask(leader, secret, name);
@@ -111,7 +118,7 @@ final class ReleaseCommand extends LeaderCommand {
                     "released the " + tokens.size() + " oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", tokens, after, "released");
+        print("done", tokens, after, "released the hold");
         return ExitCode.OK;
     }
 
@@ -165,6 +172,6 @@ final class ReleaseCommand extends LeaderCommand {
         ObjectNode json = JsonText.object().put("outcome", outcome);
         tokens.stream().map(String::valueOf).forEach(json.putArray("tokens")::add);
         json.set("lock", now.json());
-        output.print(json, text + ": " + now.sentence());
+        output.print(json, text + "; now " + now.sentence());
     }
 }

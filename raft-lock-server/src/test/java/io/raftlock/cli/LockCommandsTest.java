@@ -144,7 +144,7 @@ class LockCommandsTest {
         stock.readWriteLock("shared").readLock().lock();
         assertThat(run(0, "lock shared").out()).contains("2 holding", "holds (read)");
         assertThat(run(0, "release shared --force").out())
-                .isEqualTo("released: \"shared\" is free\n");
+                .isEqualTo("released the hold; now \"shared\" is free\n");
     }
 
     @Test
@@ -218,6 +218,7 @@ class LockCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "release x --force --grace 99999h, at most ten years",
         "locks --limit 0, expected at least 1",
         "graph --dot --json, expected one of them",
         "end-session billing, expected an id",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
 import io.raftlock.testkit.host.Await;
 import io.raftlock.testkit.host.Programs;
@@ -103,6 +104,19 @@ class RunCommandTest {
         held.release();
         assertThat(patient.join()).isZero();
         assertThat(folder.resolve("busy")).exists();
+    }
+
+    @Test
+    void aSessionThatEndsInTheQueueRunsNothing() {
+        try (LockGrant held = other.lock("ended").acquire()) {
+            CompletableFuture<Integer> run = script(held.lockName(), "--ttl=10s", "touch $0");
+            awaitWaiter("ended");
+            SessionId waiter =
+                    other.details("ended").orElseThrow().waiters().get(0).session().orElseThrow();
+            assertThat(node.operator().run("end-session", waiter.toString())).isZero();
+            assertThat(run.join()).isEqualTo(69);
+            assertThat(folder.resolve("ended")).doesNotExist();
+        }
     }
 
     private static void awaitWaiter(String lock) {
