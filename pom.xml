@@ -521,6 +521,7 @@
                 <d>io.prometheus:*</d>
                 <d>net.jqwik:*</d>
                 <d>org.junit.jupiter:*</d>
+                <d>org.seleniumhq.selenium:*</d>
               </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
