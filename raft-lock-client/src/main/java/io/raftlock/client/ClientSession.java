@@ -341,10 +341,10 @@ final class ClientSession implements Lender {
             release.lost(LossReason.NO_LONGER_HELD);
         } else {
             release.promise().fail(() -> Messages.refusal(release.hold().name(), refused));
-            if (release.isDetach()) {
-                // The cluster still has the hold, which this client has given up.
-                release(ReleaseCall.unawaited(release.hold()));
-            }
+        }
+        if (release.isDetach()) {
+            // The cluster may still have the hold, which this client has given up.
+            release(ReleaseCall.unawaited(release.hold()));
         }
     }
 

@@ -1,10 +1,12 @@
 package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
 import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -85,6 +87,23 @@ class ForcedReleaseTest extends CachingClient {
         thread.run(() -> grant.extend(TTL));
         loop.advance(GRACE);
         assertForced(grant);
+    }
+
+    @Test
+    void aHoldThatMayNoLongerBeDetachedIsReleased() throws Exception {
+        LockGrant grant = soon(lock.acquireAsync());
+        force();
+        cluster.answersInstead =
+                request ->
+                        request instanceof Request.DetachHold
+                                ? new Response.Refused(ErrorCode.NOT_HOLDER, "")
+                                : null;
+        thread.run(
+                () ->
+                        assertThatThrownBy(() -> grant.detach(TTL))
+                                .isInstanceOf(LockLostException.class));
+        loop.advance(ROUND_TRIP);
+        assertThat(cluster.count(Request.Release.class)).isOne();
     }
 
     @Test

@@ -367,6 +367,8 @@ final class LockCommands {
         Recall forced = session.recalls().forced(number);
         if (forced != null) {
             session.recalls().put(new Recall(number, hold.token(), forced.graceEndMillis(), true));
+            // A late retry must not be granted what the next owner has.
+            session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
             // Before the next grant: a client of version 1 has not heard the recall.
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }

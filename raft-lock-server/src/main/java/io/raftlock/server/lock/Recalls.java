@@ -86,7 +86,9 @@ final class Recalls {
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
             if (hold.isReservation()) {
-                endBy(hold, graceEndMillis);
+                // Without its secret, nobody can take it up and so escape.
+                locks.replace(
+                        hold, hold.reserved(Math.min(hold.deadlineMillis(), graceEndMillis), 0));
                 continue;
             }
             Recall before = recallOf(hold.claim());

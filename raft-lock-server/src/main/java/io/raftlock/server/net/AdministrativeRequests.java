@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
@@ -71,14 +72,28 @@ final class AdministrativeRequests {
 
     private boolean isAllowed(Caller caller, Request request) {
         return request instanceof Request.ForceRelease force
-                ? permissions.allows(caller, Right.Action.FREE, force.name().value())
+                ? freedBy(force).stream()
+                        .allMatch(
+                                name -> permissions.allows(caller, Right.Action.FREE, name.value()))
                 : permissions.allows(caller, Right.Action.ADMINISTER, "");
     }
 
-    private static String whyNot(Caller caller, Request request) {
-        return request instanceof Request.ForceRelease force
-                ? RefusalText.mayNot(caller.name(), "free", List.of(force.name()))
-                : "\"%s\" may not administer the cluster".formatted(caller.name());
+    /** Returns the locks that pass on: a set is held as a whole or not at all. */
+    private List<LockName> freedBy(Request.ForceRelease force) {
+        return log.read(state -> state.oldestHold(force.name()))
+                .map(hold -> hold.claim().lock().names())
+                .orElse(List.of(force.name()));
+    }
+
+    private String whyNot(Caller caller, Request request) {
+        if (!(request instanceof Request.ForceRelease force)) {
+            return "\"%s\" may not administer the cluster".formatted(caller.name());
+        }
+        boolean isForOthers = permissions.allows(caller, Right.Action.FREE, force.name().value());
+        return RefusalText.mayNot(
+                caller.name(),
+                isForOthers ? "free the locks that are held together with" : "free",
+                List.of(force.name()));
     }
 
     /** A request that is allowed, and the name of who asks. */

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -116,7 +117,8 @@ final class LockRequests {
                     }
                     answer(from, callId, acquire, verdict);
                 };
-        if (isAnyCached && !acquire.queue()) {
+        // As another kind of lock, it cannot queue behind a cached mutex either.
+        if (isAnyCached && !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX))) {
             tries.submit(from, acquire, () -> log.offer(acquire, answer));
         } else {
             log.offer(acquire, answer);

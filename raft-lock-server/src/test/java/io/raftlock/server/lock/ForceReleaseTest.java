@@ -141,4 +141,20 @@ class ForceReleaseTest {
                 .hasSize(SessionRecalls.MAX_TOLD)
                 .noneMatch(recall -> recall.number() == 1);
     }
+
+    @Test
+    void anAcquireThatIsRepeatedAfterTheEndIsNotGranted() {
+        Command.Acquire first = a.acquire("x");
+        log.applyEntry(first, b.acquire("x"), force(0, 0));
+        log.pass(1_000);
+        assertThat(log.refusal(first)).isEqualTo(ErrorCode.CANCELLED);
+    }
+
+    @Test
+    void aDetachedHoldCannotBeTakenUpInItsGrace() {
+        log.apply(a.acquire("x"));
+        long token = log.hold("x").token();
+        log.applyEntry(a.detach("x", token, 60_000, 7), force(0, 30_000));
+        assertThat(log.refusal(b.takeUp("x", token, 7))).isEqualTo(ErrorCode.NOT_HOLDER);
+    }
 }

@@ -2,8 +2,10 @@ package io.raftlock.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.LockSummary;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** What callers are told by a cluster that has users. */
@@ -258,5 +261,22 @@ class AccessControlTest {
         assertDenied(billing.ask(end), "\"billing\" may not administer the cluster");
         assertThat(connect(OPS).ask(end)).isEqualTo(new Response.SessionClosed());
         assertThat(log.read(LockStateMachine::holdCount)).isZero();
+    }
+
+    @Test
+    void freeingASetTakesTheRightToAllItsLocks() {
+        TestClient ops = connect(OPS);
+        AcquireTerms withStock = AcquireTerms.of(0, List.of(new LockName("stock")), false);
+        ops.ask(
+                new Request.Acquire(
+                        open(ops),
+                        1,
+                        0,
+                        false,
+                        new LockRequest(ORDERS, 1, 0, "", LockMode.MUTEX, withStock)));
+        change(new UserChange.Grant("billing", new Right(Right.Action.FREE, "orders/")));
+        assertDenied(
+                connect(BILLING).ask(new Request.ForceRelease("", ORDERS, 0, 0, "")),
+                "\"billing\" may not free the locks that are held together with \"orders/42\"");
     }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
@@ -234,5 +235,24 @@ class RecallsAndQuotasTest {
         assertThat(second.cursor()).isEmpty();
         log.setLeadership(new Leadership("LEADER", 3, true, "n1"));
         assertThat(code(party.line().ask(next))).isEqualTo(ErrorCode.MALFORMED);
+    }
+
+    @Test
+    void aNameThatIsOnlyCachedCanBecomeAnotherKindOfLock() {
+        Party holder = open(2);
+        Response.Grant grant = take(holder, CACHED);
+        Party reader = open(2);
+        reader.line()
+                .send(
+                        0,
+                        99,
+                        new Request.Acquire(
+                                reader.session(),
+                                1,
+                                0,
+                                true,
+                                new LockRequest(X, 1, 0, "", LockMode.READ)));
+        holder.line().ask(new Request.Release(holder.session(), ++numbers, 0, X, 1, grant.token()));
+        assertThat(answerAfter(reader.line(), 0)).isInstanceOf(Response.Granted.class);
     }
 }
