@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.LockSummary;
@@ -33,24 +34,10 @@ public final class Inventory {
         this.access = access;
     }
 
-    /**
-     * Offers the next locks, the oldest first, with their oldest holder, until the page takes no
-     * more.
-     *
-     * @param after what the call before has returned on this state machine, or 0
-     * @return where to go on, or empty at the end
-     */
-    public OptionalLong locks(
-            long after, Predicate<LockName> isWanted, Predicate<LockSummary> page) {
-        List<Lock> next = locks.after(after, MAX_VISITED);
-        long last = after;
-        for (Lock lock : next) {
-            if (isWanted.test(lock.name()) && !page.test(summary(lock, 1, 0))) {
-                return OptionalLong.of(last);
-            }
-            last = lock.sequence();
-        }
-        return next.size() < MAX_VISITED ? OptionalLong.empty() : OptionalLong.of(last);
+    /** Fills the scan with the next locks. */
+    public LockScan fill(LockScan scan) {
+        scan.read(locks, sessions);
+        return scan;
     }
 
     /**
@@ -69,13 +56,13 @@ public final class Inventory {
                                 Comparator.comparingInt(Lock::waiterCount)
                                         .reversed()
                                         .thenComparing(Lock::name))
-                        .allMatch(lock -> page.test(summary(lock, parties, parties)))
+                        .allMatch(lock -> page.test(summary(lock, parties)))
                 && awaited.size() <= MAX_VISITED;
     }
 
     /** Returns a lock with its first holders and waiters, or empty if it is not in use. */
     public Optional<LockSummary> lock(LockName name, int parties) {
-        return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties, parties));
+        return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties));
     }
 
     /** Returns how many permits a lock has that is in use. */
@@ -83,13 +70,13 @@ public final class Inventory {
         return locks.get(name).limit();
     }
 
-    private LockSummary summary(Lock lock, int holders, int waiters) {
+    private LockSummary summary(Lock lock, int parties) {
         List<LockParty> holding = new ArrayList<>();
-        for (Grant hold : lock.grants(holders)) {
+        for (Grant hold : lock.grants(parties)) {
             holding.add(party(hold));
         }
         List<LockParty> waiting = new ArrayList<>();
-        for (Claim waiter : lock.waiting(waiters)) {
+        for (Claim waiter : lock.waiting(parties)) {
             waiting.add(party(new Grant(waiter, 0, 0)));
         }
         return new LockSummary(
@@ -97,11 +84,15 @@ public final class Inventory {
     }
 
     private LockParty party(Grant hold) {
+        return party(hold, sessions.client(hold.claim().session()));
+    }
+
+    static LockParty party(Grant hold, ClientMetadata client) {
         Claim claim = hold.claim();
         return new LockParty(
                 hold.token(),
                 claim.session(),
-                sessions.client(claim.session()),
+                client,
                 claim.lock().metadata(),
                 claim.lock().mode().permits(),
                 hold.sinceMillis(),

@@ -97,22 +97,19 @@ final class LockChunks {
         return low;
     }
 
-    /** Returns the next locks in sequence. The one with this sequence may be gone. */
-    List<Lock> after(long sequence, int most) {
-        List<LockChunk> rest =
-                chunks.isEmpty()
-                        ? chunks
-                        : chunks.subList(indexOfChunkWith(sequence), chunks.size());
-        List<Lock> next = new ArrayList<>();
-        for (int at = 0; at <= rest.size() && next.size() < most; at++) {
-            LockChunk chunk = at < rest.size() ? rest.get(at) : new LockChunk(newest);
-            for (int index = 0; index < chunk.size() && next.size() < most; index++) {
+    /** Copies the locks after this sequence, whose own may be gone, and returns how many. */
+    int copyAfter(long sequence, Lock[] next) {
+        int count = 0;
+        int first = chunks.isEmpty() ? 0 : indexOfChunkWith(sequence);
+        for (int at = first; at <= chunks.size() && count < next.length; at++) {
+            LockChunk chunk = at < chunks.size() ? chunks.get(at) : new LockChunk(newest);
+            for (int index = 0; index < chunk.size() && count < next.length; index++) {
                 if (chunk.get(index).sequence() > sequence) {
-                    next.add(chunk.get(index));
+                    next[count++] = chunk.get(index);
                 }
             }
         }
-        return next;
+        return count;
     }
 
     /** Returns the locks as they are now, for any thread to read. */

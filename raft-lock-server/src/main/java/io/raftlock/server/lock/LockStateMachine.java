@@ -26,6 +26,7 @@ public final class LockStateMachine {
     private final Locks locks = new Locks();
     private final Recalls recalls = new Recalls(sessions, locks);
     private final Quotas quotas;
+    private final Inventory inventory;
     private final LockCommands lockCommands;
 
     /**
@@ -57,6 +58,7 @@ public final class LockStateMachine {
         format = from.format();
         membership = from.membership();
         access = new Access(from.users());
+        inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
             sessions.add(new Session(saved, sessions.join(client)));
@@ -199,7 +201,7 @@ public final class LockStateMachine {
 
     /** To be read like the rest of the state. */
     public Inventory inventory() {
-        return new Inventory(sessions, locks, access);
+        return inventory;
     }
 
     /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */

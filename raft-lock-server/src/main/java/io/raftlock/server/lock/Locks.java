@@ -57,9 +57,9 @@ final class Locks {
         prefixes.watch(prefix, byName.values());
     }
 
-    /** Returns the next locks in sequence. */
-    List<Lock> after(long sequence, int most) {
-        return inOrder.after(sequence, most);
+    /** See {@link LockChunks#copyAfter}. */
+    int copyAfter(long sequence, Lock[] next) {
+        return inOrder.copyAfter(sequence, next);
     }
 
     HoldDeadlines deadlines() {

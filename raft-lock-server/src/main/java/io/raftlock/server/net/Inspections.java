@@ -1,19 +1,16 @@
 package io.raftlock.server.net;
 
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.Right;
-import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.ClusterClock;
 
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /** Answers questions about locks and sessions, on the leader. For use by any thread. */
@@ -58,55 +55,37 @@ final class Inspections {
     }
 
     private void answer(ClientConnection from, RequestFrame frame) {
-        Caller caller = from.caller();
-        Request request = frame.request();
-        long term = request instanceof Request.ListLocks ? log.leadership().term() : 0;
-        ResponseFrame answer =
-                answers.fromState(
-                        frame,
-                        state -> FirstVersion.adapt(from, response(state, caller, request, term)));
-        if (answer.response() instanceof Response.Refused refused
-                && refused.code() == ErrorCode.DENIED) {
-            permissions.audit().denied(caller, refused.message());
-        }
-        from.send(answer);
+        Response response = FirstVersion.adapt(from, response(from.caller(), frame.request()));
+        from.send(answers.fromState(frame, state -> response));
     }
 
-    private Response response(LockStateMachine state, Caller caller, Request request, long term) {
-        User user = caller.in(state.access());
+    private Response response(Caller caller, Request request) {
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
-            Response objection = administration.objectionTo(inspection.secret());
-            if (objection != null) {
-                return objection;
-            }
-            user = Permissions.BY_SECRET;
+            Response.Refused objection = administration.objectionTo(inspection.secret());
+            return objection == null
+                    ? response(caller, Permissions.BY_SECRET, request)
+                    : permissions.denied(caller, objection.message());
         }
-        if (user == null) {
-            return new Response.Refused(ErrorCode.DENIED, caller.objection());
-        }
-        long startNanos = System.nanoTime();
-        Response response =
-                response(new Listing(state, user, term, clock.millis(startNanos)), request);
-        if (request instanceof Request.Inspection) {
-            listReadNanos.accept(System.nanoTime() - startNanos);
-        }
-        return response;
+        User user = permissions.user(caller);
+        return user == null
+                ? permissions.denied(caller, caller.objection())
+                : response(caller, user, request);
     }
 
-    private Response response(Listing listing, Request request) {
-        User user = listing.user();
-        LockDescription description = new LockDescription(listing.state());
-        Function<LockName, Response> details =
-                name -> description.details(name, listing.clockMillis());
+    private Response response(Caller caller, User user, Request request) {
+        long clockMillis = clock.millis(System.nanoTime());
+        BiFunction<LockDescription, LockName, Response> details =
+                (lock, name) -> lock.details(name, clockMillis);
         if (request instanceof Request.Describe describe) {
-            return ifAllowed(user, describe.name(), description::holder);
+            return describe(caller, user, describe.name(), LockDescription::holder);
         }
         if (request instanceof Request.DescribeLock describe) {
-            return ifAllowed(user, describe.name(), details);
+            return describe(caller, user, describe.name(), details);
         }
         if (request instanceof Request.InspectLock inspect) {
-            return ifAllowed(user, inspect.name(), details);
+            return describe(caller, user, inspect.name(), details);
         }
+        Listing listing = new Listing(log, user, clockMillis, listReadNanos);
         if (request instanceof Request.ListLocks list) {
             return listing.locks(list);
         }
@@ -119,12 +98,14 @@ final class Inspections {
         return new Response.Users(List.of(Answers.user(user)));
     }
 
-    private static Response ifAllowed(
-            User user, LockName lock, Function<LockName, Response> description) {
+    private Response describe(
+            Caller caller,
+            User user,
+            LockName lock,
+            BiFunction<LockDescription, LockName, Response> description) {
         return user.may(Right.Action.INSPECT, lock.value())
-                ? description.apply(lock)
-                : new Response.Refused(
-                        ErrorCode.DENIED,
-                        RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
+                ? log.read(state -> description.apply(new LockDescription(state), lock))
+                : permissions.denied(
+                        caller, RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
     }
 }

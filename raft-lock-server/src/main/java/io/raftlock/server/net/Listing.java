@@ -8,19 +8,22 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSummary;
-import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Inventory;
+import io.raftlock.server.lock.LockScan;
 import io.raftlock.server.lock.User;
+import io.raftlock.server.log.ReplicatedLog;
 
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * Lists of what one user may see. Valid during one read of the state.
+ * Lists of what one user may see.
  *
- * @param term in which this node leads
+ * @param readNanos is told how long each read of the state took
  */
-record Listing(LockStateMachine state, User user, long term, long clockMillis) {
+record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer readNanos) {
     /**
      * Holders, and waiters, of each lock in the wait graph. With the longest texts, one lock fits
      * into an answer.
@@ -32,20 +35,23 @@ record Listing(LockStateMachine state, User user, long term, long clockMillis) {
      * way.
      */
     Response locks(Request.ListLocks request) {
-        String start = term + "-";
+        String start = log.leadership().term() + "-";
         long after = position(request.cursor(), start);
         if (after < 0) {
             return staleCursor();
         }
         Page<LockSummary> page = Page.ofLocks(request.most());
-        OptionalLong next = state.inventory().locks(after, visible(request.prefix()), page::add);
+        LockScan scan = new LockScan(after);
+        OptionalLong next =
+                read(inventory -> inventory.fill(scan)).offer(visible(request.prefix()), page::add);
         return new Response.Locks(clockMillis, page.items(), cursor(start, next));
     }
 
     Response waits(Request.DescribeWaits request) {
         Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
-        boolean isComplete =
-                state.inventory().awaited(visible(request.prefix()), MAX_PARTIES, page::add);
+        Predicate<LockName> isWanted = visible(request.prefix());
+        Predicate<LockSummary> add = page::add;
+        boolean isComplete = read(inventory -> inventory.awaited(isWanted, MAX_PARTIES, add));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
@@ -64,8 +70,19 @@ record Listing(LockStateMachine state, User user, long term, long clockMillis) {
         Predicate<SessionSummary> isHidden =
                 session -> !seesAll && !session.user().equals(user.name());
         Page<SessionSummary> page = Page.ofSessions(request.most());
-        OptionalLong next = state.inventory().sessions(after, silentMillis, isHidden.or(page::add));
+        Predicate<SessionSummary> add = isHidden.or(page::add);
+        OptionalLong next = read(inventory -> inventory.sessions(after, silentMillis, add));
         return new Response.Sessions(page.items(), cursor("", next));
+    }
+
+    private <T> T read(Function<Inventory, T> reader) {
+        return log.read(
+                state -> {
+                    long startNanos = System.nanoTime();
+                    T read = reader.apply(state.inventory());
+                    readNanos.accept(System.nanoTime() - startNanos);
+                    return read;
+                });
     }
 
     private static String cursor(String start, OptionalLong position) {

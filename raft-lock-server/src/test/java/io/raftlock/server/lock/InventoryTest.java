@@ -31,8 +31,8 @@ class InventoryTest {
             next =
                     log.machine()
                             .inventory()
-                            .locks(
-                                    next.getAsLong(),
+                            .fill(new LockScan(next.getAsLong()))
+                            .offer(
                                     name -> true,
                                     lock -> listed.size() < end && listed.add(lock.name().value()));
             String last = listed.get(listed.size() - 1);
@@ -45,9 +45,13 @@ class InventoryTest {
     void aSearchForARarePrefixLooksAtABoundedNumber() {
         log.applyEntry(names.stream().map(a::acquire).toArray(Command[]::new));
         List<LockName> visited = new ArrayList<>();
-        assertThat(log.machine().inventory().locks(0, name -> !visited.add(name), lock -> true))
+        assertThat(
+                        log.machine()
+                                .inventory()
+                                .fill(new LockScan(0))
+                                .offer(name -> !visited.add(name), lock -> true))
                 .isPresent();
-        assertThat(visited).hasSize(Inventory.MAX_VISITED);
+        assertThat(visited).hasSize(LockScan.MAX_LOCKS);
     }
 
     @Test
