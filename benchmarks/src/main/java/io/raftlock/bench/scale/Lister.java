@@ -46,7 +46,7 @@ final class Lister {
                                 "-o",
                                 "pipefail",
                                 "-c",
-                                "\"$@\" | grep -c ^" + HeldLocks.PREFIX,
+                                "\"$@\" | grep -cF " + HeldLocks.PREFIX,
                                 "bash"));
         counted.addAll(command);
         long start = System.nanoTime();

@@ -42,6 +42,7 @@ record ListsScenario(int locks, int pairs) implements Scenario {
     @Override
     public void run(Nodes nodes, Report report) throws IOException, InterruptedException {
         Report.Part part = report.part(name(), locks);
+        nodes.awaitLeader();
         try (HeldLocks held = new HeldLocks(nodes);
                 Peer client = RaftLockPeer.connect(nodes.endpoints(), name())) {
             held.growTo(locks);

@@ -60,7 +60,10 @@ public final class Sabotage {
                                     "answers.keptAlive(from, frame, request)));",
                                     "answers.keptAlive(from, frame, request))).alive();")));
 
-    /** Bugs of the client. It checks the lease of a take twice, so that takes two changes. */
+    /**
+     * Bugs of the client. Several of its classes keep a take within the lease, and all have to
+     * fail.
+     */
     private static final Map<String, List<SourceChange>> OF_CLIENTS =
             Map.of(
                     "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
@@ -75,6 +78,28 @@ public final class Sabotage {
                                                             + " Hold hold = uncached(recall.number());"))),
                     "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
                             List.of(
+                                    // The caches of sessions that are over stay in use.
+                                    new SourceChange(
+                                            "client/ClientSession",
+                                            List.of("cache().evictAll();", "")),
+                                    new SourceChange(
+                                            "client/SessionKeeper",
+                                            List.of(
+                                                    "return current == null ? null : current.cache().take(call);",
+"""
+if (current != null) caches.add(current.cache());
+for (LockCache cache : caches) {
+    Hold hold = cache.take(call);
+    if (hold != null) return hold;
+}
+return null;
+""",
+                                                    "void acquire(AcquireCall call) {",
+"""
+final java.util.Set<LockCache> caches =
+        new java.util.concurrent.CopyOnWriteArraySet<>();
+void acquire(AcquireCall call) {
+""")),
                                     new SourceChange(
                                             "client/LockCache",
                                             List.of("session.suspectInNanos(now) > 0", "true")),

@@ -486,6 +486,10 @@ final class Model {
                                 hold.token(),
                                 recalls.expire(hold)));
             }
+            if (recalls.isEnforced(hold.claim())) {
+                sessions.get(hold.claim().session())
+                        .answer(hold.claim().number(), new Outcome.Refused(ErrorCode.CANCELLED));
+            }
             locks.end(hold);
             admitWaiters(at);
         }

@@ -5,6 +5,7 @@ import static io.raftlock.server.simulation.Violation.require;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
@@ -105,8 +106,12 @@ final class ModelRecalls {
                         .toList();
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : meant) {
-            long endMillis = graceEndMillis + (hold.isReservation() ? 0 : STOP_MILLIS);
-            if (!hold.isReservation() && endMillis < latestEndMillis(hold.claim())) {
+            if (hold.isReservation()) {
+                revoke(hold, graceEndMillis);
+                continue;
+            }
+            long endMillis = graceEndMillis + STOP_MILLIS;
+            if (endMillis < latestEndMillis(hold.claim())) {
                 recall(hold, graceEndMillis, force.reason());
             }
             if (!isCached(hold)
@@ -115,6 +120,23 @@ final class ModelRecalls {
             }
         }
         return meant.isEmpty() ? new Outcome.Refused(ErrorCode.NOT_HOLDER) : new Outcome.Done();
+    }
+
+    /** Without its secret, nobody can take the reservation up. */
+    private void revoke(Grant reserved, long endMillis) {
+        LockRequest lock = reserved.claim().lock();
+        Claim claim =
+                new Claim(
+                        reserved.claim().session(),
+                        0,
+                        new LockRequest(lock.name(), 0, lock.maxHoldMillis(), lock.metadata()));
+        locks.replace(
+                reserved,
+                new Grant(
+                        claim,
+                        reserved.token(),
+                        reserved.sinceMillis(),
+                        Math.min(endMillis, reserved.deadlineMillis())));
     }
 
     private void recall(Grant hold, long graceEndMillis, String reason) {

@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import io.raftlock.server.mutation.Mutation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,15 @@ enum Narrowed {
         @Override
         Schedule schedule(long seed) {
             return Schedule.of(seed).with(Schedule.Workload.CACHED_LOCKS);
+        }
+    },
+    /** Clients cache many locks in calm times, and lose their sessions in between. */
+    CACHED_AND_CUT_OFF {
+        @Override
+        Schedule schedule(long seed) {
+            Fault cut = new Fault(Fault.Kind.LOSSY, 6_000, 0, 4_000);
+            return new Schedule(
+                    seed, 3, 3, 6, Schedule.Workload.CACHED_LOCKS, Collections.nCopies(3, cut));
         }
     },
     WITHDRAWALS {
@@ -162,7 +172,6 @@ enum Narrowed {
     private static final Set<Mutation> OF_CACHED_LOCKS =
             EnumSet.of(
                     Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL,
-                    Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE,
                     Mutation.SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY,
                     Mutation.SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY,
                     Mutation.A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT,
@@ -178,6 +187,9 @@ enum Narrowed {
         if (mutation == Mutation.A_LATCH_OPENS_EARLY
                 || mutation == Mutation.A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET) {
             return COUNTS;
+        }
+        if (mutation == Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE) {
+            return CACHED_AND_CUT_OFF;
         }
         if (OF_CACHED_LOCKS.contains(mutation)) {
             return CACHED_LOCKS;

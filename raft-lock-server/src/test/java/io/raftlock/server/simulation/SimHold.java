@@ -50,7 +50,7 @@ final class SimHold {
         return true;
     }
 
-    private void renew(long token) {
+    void renew(long token) {
         long answered = session.answeredUpTo();
         session.askForTokens(
                 new Command.RenewTokens(

@@ -149,6 +149,9 @@ final class SimThread {
         if (session.isLeisurely() && !session.client().isFinishing()) {
             return chance.between(100, 15_000);
         }
+        if (stage == Stage.CACHED && chance.percent(4)) {
+            return chance.between(0, 8_000);
+        }
         return chance.percent(2) ? chance.between(0, 1_500) : chance.between(1, 40);
     }
 
@@ -253,7 +256,9 @@ final class SimThread {
             stage = Stage.QUEUED;
         } else {
             require(
-                    outcome instanceof Outcome.Refused refused && REFUSALS.contains(refused.code()),
+                    outcome instanceof Outcome.Refused refused
+                            && (REFUSALS.contains(refused.code())
+                                    || refused.code() == ErrorCode.CANCELLED && hold.isForced()),
                     "an acquire that nobody cancelled is answered %s",
                     outcome);
             stage = Stage.IDLE;
@@ -302,6 +307,9 @@ final class SimThread {
 
     /** Nobody waits for this release, so the owner's next acquire can overtake it. */
     private void giveBack() {
+        if (chance.percent(40)) {
+            hold.renew(token); // the last take has just asked, so both can be in one entry
+        }
         stage = Stage.IDLE;
         session.ask(
                 release(),
