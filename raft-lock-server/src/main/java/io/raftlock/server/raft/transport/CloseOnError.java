@@ -27,6 +27,7 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
         } else if (cause instanceof DecoderException) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
             CLOSED.close(ctx.channel(), "a frame is not valid: " + reason.getMessage());
+            return;
         } else {
             LOG.error("Raft connection {} failed", ctx.channel(), cause);
         }
