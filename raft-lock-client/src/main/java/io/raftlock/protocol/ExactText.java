@@ -10,6 +10,9 @@ import java.util.Arrays;
  * its coders, which can report it, are several times slower for a name.
  */
 public final class ExactText {
+    /** What the fast conversion makes of malformed bytes. */
+    private static final char REPLACEMENT = '\uFFFD';
+
     private ExactText() {}
 
     /**
@@ -19,7 +22,7 @@ public final class ExactText {
      */
     public static byte[] encode(String text) throws CharacterCodingException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+        if (hasSurrogate(text) && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
             throw new MalformedInputException(text.length());
         }
         return bytes;
@@ -31,10 +34,23 @@ public final class ExactText {
      * @throws CharacterCodingException if they are not well-formed UTF-8
      */
     public static String decode(byte[] bytes) throws CharacterCodingException {
+        if (bytes.length == 0) {
+            return "";
+        }
         String text = new String(bytes, StandardCharsets.UTF_8);
-        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+        if (text.indexOf(REPLACEMENT) >= 0
+                && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
             throw new MalformedInputException(bytes.length);
         }
         return text;
+    }
+
+    private static boolean hasSurrogate(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (Character.isSurrogate(text.charAt(at))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

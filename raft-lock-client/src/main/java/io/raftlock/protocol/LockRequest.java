@@ -64,7 +64,8 @@ public record LockRequest(
 
     /** Returns the same request, but for what concerns cached locks; see {@link AcquireTerms}. */
     public LockRequest withCaching(boolean isCached, List<Long> inUse) {
-        return with(terms.withCaching(isCached, inUse));
+        boolean staysWithout = !isCached && inUse.isEmpty() && !terms.hasCaching();
+        return staysWithout ? this : with(terms.withCaching(isCached, inUse));
     }
 
     private LockRequest with(AcquireTerms other) {

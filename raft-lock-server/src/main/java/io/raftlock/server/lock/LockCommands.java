@@ -141,6 +141,9 @@ final class LockCommands {
         if (overQuota != null) {
             return overQuota;
         }
+        if (locks.isUncontended(claim)) {
+            return grantAtOnce(at, session, claim);
+        }
         recalls.recall(acquire.lock(), notices);
         ErrorCode objection = locks.objectionTo(claim);
         if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
@@ -152,6 +155,10 @@ final class LockCommands {
         if (!locks.admits(claim)) {
             return waitFor(session, claim, acquire.queue());
         }
+        return grantAtOnce(at, session, claim);
+    }
+
+    private Outcome grantAtOnce(LogPosition at, Session session, Claim claim) {
         Grant grant = grant(at, claim);
         locks.add(grant);
         session.add(claim);

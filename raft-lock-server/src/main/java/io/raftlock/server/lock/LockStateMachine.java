@@ -459,7 +459,7 @@ public final class LockStateMachine {
             return new Outcome.Refused(ErrorCode.TOO_MANY_REQUESTS);
         }
         Outcome outcome =
-                access.mayAcquire(session, command.used())
+                !access.isOn() || access.mayAcquire(session, command.used())
                         ? lockCommands.perform(at, session, command)
                         : new Outcome.Refused(ErrorCode.DENIED);
         session.requests().put(command.number(), outcome);

@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,15 @@ final class Locks {
         return null;
     }
 
+    /** Whether the claim is for one mutex whose name is not in use, as most are. */
+    boolean isUncontended(Claim claim) {
+        LockRequest wanted = claim.lock();
+        return wanted.mode().kind() == LockMode.Kind.MUTEX
+                && !wanted.isSet()
+                && !byName.containsKey(wanted.name())
+                && !latches.has(wanted.name());
+    }
+
     /** Whether the claim can hold all its locks now. */
     boolean admits(Claim claim) {
         LockMode mode = claim.lock().mode();
@@ -167,7 +177,7 @@ final class Locks {
         inOrder.add(lock);
         byName.put(lock.name(), lock);
         free += lock.isFree() ? 1 : 0;
-        prefixes.of(lock.name()).forEach(usage -> usage.addLocks(1));
+        prefixes.addLocks(lock.name(), 1);
     }
 
     /** Returns a lock of the kind that the claim wants, without holds. */
@@ -226,7 +236,7 @@ final class Locks {
         blockedOwners.add(claim);
         for (LockName name : claim.names()) {
             queues.joined(name);
-            prefixes.of(name).forEach(usage -> usage.addWaiters(1));
+            prefixes.addWaiters(name, 1);
         }
     }
 
@@ -235,7 +245,7 @@ final class Locks {
         blockedOwners.remove(claim);
         for (LockName name : claim.names()) {
             queues.left(name);
-            prefixes.of(name).forEach(usage -> usage.addWaiters(-1));
+            prefixes.addWaiters(name, -1);
         }
     }
 
@@ -289,7 +299,7 @@ final class Locks {
             inOrder.remove(before);
             byName.remove(now.name());
             free -= before.isFree() ? 1 : 0;
-            prefixes.of(now.name()).forEach(usage -> usage.addLocks(-1));
+            prefixes.addLocks(now.name(), -1);
         } else if (now != before) {
             replace(before, now);
         }

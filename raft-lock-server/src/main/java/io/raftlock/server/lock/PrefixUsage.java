@@ -45,11 +45,21 @@ final class PrefixUsage {
         return byPrefix.get(prefix);
     }
 
+    void addLocks(LockName name, int more) {
+        if (lengths.length > 0) {
+            of(name).forEach(usage -> usage.addLocks(more));
+        }
+    }
+
+    void addWaiters(LockName name, int more) {
+        if (lengths.length > 0) {
+            of(name).forEach(usage -> usage.addWaiters(more));
+        }
+    }
+
     /** Returns the counts that include this lock, the shortest prefix first. */
     List<Usage> of(LockName name) {
-        if (lengths.length == 0) {
-            return List.of();
-        }
+
         List<Usage> found = new ArrayList<>();
         String text = name.value();
         for (int length : lengths) {
