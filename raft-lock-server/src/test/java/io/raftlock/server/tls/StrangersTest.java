@@ -38,6 +38,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import javax.net.ssl.SSLContext;
+
 /** Who does not belong, or does not behave, on each port of a node with TLS and users. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StrangersTest {
@@ -82,8 +84,11 @@ class StrangersTest {
     }
 
     private static RawCaller admitted(Port port) throws Exception {
-        return node.call(
-                port, port == Port.RAFT ? files.node(TrialFiles.TOMORROW) : files.user("ops"));
+        return node.call(port, welcomeAt(port));
+    }
+
+    private static Identity welcomeAt(Port port) {
+        return port == Port.RAFT ? files.node(TrialFiles.TOMORROW) : files.user("ops");
     }
 
     private void awaitRefusal(Port port, String reason) {
@@ -210,11 +215,12 @@ class StrangersTest {
                         .getBytes(StandardCharsets.ISO_8859_1);
         long mostBytes = 64 << 20;
         AtomicLong sentBytes = new AtomicLong();
+        SSLContext tls = files.context(welcomeAt(port));
         long before = Memory.usedBytes();
         try (RawCaller plain = node.call(port)) {
-            RawCaller caller =
-                    plain.secured(files.context(files.node(TrialFiles.TOMORROW)), RawCaller.HOST)
-                            .send(port.request());
+            RawCaller caller = plain.secured(tls, RawCaller.HOST).send(port.request());
+            // A caller that is refused could not go on asking either.
+            assertThat(caller.socket().getInputStream().read()).as("an answer").isNotNegative();
             Thread sender =
                     new Thread(
                             new FutureTask<>(

@@ -71,8 +71,9 @@ class UnderLoadTest {
     }
 
     private static boolean shows(LocalNodes nodes, int node, Port port, Identity identity) {
+        Identity shown = port == Port.RAFT ? identity : nodes.files().user("ops");
         try (RawCaller caller =
-                nodes.call(node, port).secured(nodes.files().context(identity), RawCaller.HOST)) {
+                nodes.call(node, port).secured(nodes.files().context(shown), RawCaller.HOST)) {
             return ((SSLSocket) caller.socket())
                     .getSession()
                     .getPeerCertificates()[0]
