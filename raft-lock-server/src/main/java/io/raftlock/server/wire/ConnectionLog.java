@@ -1,6 +1,7 @@
 package io.raftlock.server.wire;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 public final class ConnectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final AttributeKey<Boolean> CLOSING =
+            AttributeKey.valueOf(ConnectionLog.class, "closing");
     static final int MAX_LINES = 20;
 
     private final String port;
@@ -27,9 +30,13 @@ public final class ConnectionLog {
         this.port = port;
     }
 
-    /** Closes the connection, and logs why. */
+    /**
+     * Closes the connection, and logs why. TLS waits seconds for its last words to leave: meanwhile
+     * nothing more is read, and further calls do nothing.
+     */
     public void close(Channel channel, String reason) {
-        if (channel.isOpen()) {
+        if (channel.isOpen() && channel.attr(CLOSING).setIfAbsent(true) == null) {
+            channel.config().setAutoRead(false);
             log(channel, reason, System.nanoTime());
             Sockets.close(channel);
         }

@@ -3,11 +3,16 @@ package io.raftlock.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.server.LogLines;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The handlers that end connections which only take up room. */
@@ -73,6 +78,26 @@ class ConnectionBoundsTest {
 
         assertThat(channel.inboundMessages()).containsExactly("request");
         assertThat(isOpenAfter(FirstRequestTimeout.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aConnectionThatClosesSlowlyIsNotReadMeanwhileAndIsLoggedOnce() {
+        List<ChannelPromise> closings = new ArrayList<>();
+        open(
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void close(ChannelHandlerContext ctx, ChannelPromise closed) {
+                        closings.add(closed);
+                    }
+                });
+        try (LogLines lines = new LogLines(ConnectionLog.class)) {
+            log.close(channel, "wrong");
+            log.close(channel, "wrong");
+
+            assertThat(channel.config().isAutoRead()).isFalse();
+            assertThat(closings).hasSize(1);
+            assertThat(lines.lines()).hasSize(1);
+        }
     }
 
     @Test
