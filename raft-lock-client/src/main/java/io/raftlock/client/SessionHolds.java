@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
@@ -12,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The holds of a session, and the cluster clock by which some of them end. Owned by the loop. */
 final class SessionHolds {
-    /** From a forced loss until the lock passes on, as the cluster allows for other holds. */
-    private static final long TIME_TO_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Loop loop;
     private final Callbacks callbacks;
@@ -115,7 +114,7 @@ final class SessionHolds {
             Loop.Timer unused =
                     loop.schedule(
                             () -> session.release(ReleaseCall.unawaited(cached.granted())),
-                            TIME_TO_STOP_NANOS);
+                            TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
         }
     }
 

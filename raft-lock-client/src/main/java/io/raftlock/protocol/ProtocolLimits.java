@@ -50,5 +50,11 @@ public final class ProtocolLimits {
     /** Longest value for the limit of a hold: ten years. */
     public static final long MAX_HOLD_MILLIS = 3_650L * 24 * 60 * 60 * 1000;
 
+    /**
+     * From the end of a forced release's grace period until the lock passes on: the holder is to
+     * stop before the next one starts. Part of the log's format.
+     */
+    public static final long FORCED_STOP_MILLIS = 500;
+
     private ProtocolLimits() {}
 }

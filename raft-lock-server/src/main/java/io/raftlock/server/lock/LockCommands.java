@@ -237,7 +237,9 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Recall forced = session.recalls().forced(hold.claim().number());
-        long latestMillis = forced == null ? Long.MAX_VALUE : forced.deadlineMillis();
+        // A cached hold can outlast its forced end.
+        long latestMillis =
+                forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
         Grant extended = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));
         locks.replace(hold, extended);
         return new Outcome.Granted(extended.token(), extended.deadlineMillis());

@@ -1,5 +1,7 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ProtocolLimits;
+
 /**
  * A hold is wanted back.
  *
@@ -9,11 +11,6 @@ package io.raftlock.server.lock;
  * @param isEnforced whether the cluster has ended the hold, which its client may not have heard
  */
 public record Recall(long number, long token, long graceEndMillis, boolean isEnforced) {
-    /**
-     * From the end of the grace to that of the hold: the holder is to stop before the next one
-     * starts.
-     */
-    static final long STOP_MILLIS = 500;
 
     /** Whether an operator frees the lock. */
     public boolean isForced() {
@@ -22,6 +19,6 @@ public record Recall(long number, long token, long graceEndMillis, boolean isEnf
 
     /** Returns when the cluster ends a hold that an operator frees, unless it is cached. */
     long deadlineMillis() {
-        return graceEndMillis + STOP_MILLIS;
+        return graceEndMillis + ProtocolLimits.FORCED_STOP_MILLIS;
     }
 }

@@ -8,6 +8,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.ProtocolLimits;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,7 @@ class ForceReleaseTest {
                         new Notice.HoldRecalled(
                                 a.id(), new Recall(1, token, 10_000, false), "hung"));
         log.restart();
-        log.pass(10_000 + Recall.STOP_MILLIS - 1);
+        log.pass(10_000 + ProtocolLimits.FORCED_STOP_MILLIS - 1);
         assertThat(log.waits(next)).isTrue();
         log.pass(1);
         assertThat(log.notices())
@@ -68,7 +69,8 @@ class ForceReleaseTest {
                 force(0, 5_000),
                 a.extend("x", token, 60_000),
                 a.detach("x", token, 60_000, 7));
-        assertThat(log.hold("x").deadlineMillis()).isEqualTo(1_000 + Recall.STOP_MILLIS);
+        assertThat(log.hold("x").deadlineMillis())
+                .isEqualTo(1_000 + ProtocolLimits.FORCED_STOP_MILLIS);
     }
 
     @Test
@@ -123,6 +125,19 @@ class ForceReleaseTest {
         log.pass(60_000);
         assertThat(log.holds(cached)).isTrue();
         assertThat(log.machine().recalls(a.id(), 0)).singleElement().matches(Recall::isForced);
+    }
+
+    @Test
+    void aCachedLockThatIsExtendedAfterItsGraceEndsAtOnce() {
+        log.apply(a.cache("x"));
+        long token = log.hold("x").token();
+        log.apply(force(token, 0));
+        log.pass(60_000);
+
+        assertThat(log.apply(a.extend("x", token, 5_000)))
+                .isEqualTo(new Outcome.Granted(token, 60_000));
+        log.pass(1);
+        assertThat(log.machine().holdCount()).isZero();
     }
 
     @Test

@@ -24,12 +24,6 @@ final class Lifetimes {
     private final Timeline timeline;
     private final Map<SessionId, Long> arrivals = new HashMap<>();
 
-    /**
-     * When cached holds were first seen with an end, on the cluster clock. An extension after a
-     * forced release can set one that has passed.
-     */
-    private final Map<Grant, Long> extendedMillis = new HashMap<>();
-
     private long leadsSinceNanos;
     private Set<SessionId> silentWhenTakenOver = Set.of();
     private long disturbedUntilNanos;
@@ -93,12 +87,7 @@ final class Lifetimes {
         for (LockRecord lock : state.locks()) {
             for (Grant hold : lock.holds()) {
                 long deadline = hold.deadlineMillis();
-                if (deadline != 0 && !hold.spare().isEmpty()) {
-                    deadline =
-                            Math.max(
-                                    deadline,
-                                    extendedMillis.computeIfAbsent(hold, first -> clockMillis));
-                }
+
                 require(
                         deadline == 0 || deadline > overdue || now - calmSince < GRACE_NANOS,
                         "the hold of %s outlives its lease",

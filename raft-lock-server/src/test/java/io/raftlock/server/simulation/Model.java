@@ -441,7 +441,7 @@ final class Model {
         long deadlineMillis =
                 Math.min(
                         clockMillis + extend.holdMillis(),
-                        recalls.latestEndMillis(hold.get().claim()));
+                        Math.max(clockMillis, recalls.latestEndMillis(hold.get().claim())));
         locks.setDeadline(hold.get(), deadlineMillis);
         return new Outcome.Granted(extend.token(), deadlineMillis);
     }
