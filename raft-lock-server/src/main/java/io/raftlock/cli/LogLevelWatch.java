@@ -11,8 +11,11 @@ import io.raftlock.server.config.LogLevel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +23,9 @@ import java.util.concurrent.TimeUnit;
 /** Follows {@code log-level} in the configuration while a node runs, on a thread of its own. */
 final class LogLevelWatch {
     private static final long INTERVAL_SECONDS = 2;
+
+    /** More than a configuration may have. */
+    private static final int MAX_COMPARED_BYTES = 2 << 20;
 
     private final @Nullable Path file;
     private final Logger log;
@@ -32,6 +38,7 @@ final class LogLevelWatch {
 
     private Optional<LogLevel> current = Optional.empty();
     private String lastProblem = "";
+    private byte @Nullable [] lastContent;
 
     LogLevelWatch(@Nullable Path file, LoggerContext loggers) {
         this.file = file;
@@ -65,6 +72,9 @@ final class LogLevelWatch {
 
     /** Reads the level again. A file that is wrong changes nothing, and is reported once. */
     void refresh() {
+        if (isUnchanged()) {
+            return;
+        }
         try {
             apply(ConfigLoader.of(file).logLevel());
             lastProblem = "";
@@ -75,6 +85,19 @@ final class LogLevelWatch {
                 log.warn("the log level stays, and the node would not start again: {}", problem);
             }
         }
+    }
+
+    /** Parsing the file every time would keep the JIT compiler busy for many minutes. */
+    private boolean isUnchanged() {
+        byte[] before = lastContent;
+        try (InputStream in =
+                file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
+            lastContent = in.readNBytes(MAX_COMPARED_BYTES);
+        } catch (IOException unreadable) {
+            // The loader says why.
+            lastContent = null;
+        }
+        return lastContent != null && Arrays.equals(before, lastContent);
     }
 
     private void apply(Optional<LogLevel> wanted) {
