@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,22 @@ final class CallbackThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         waiting.add(task);
+        serveWaiting();
+    }
+
+    /**
+     * Queues all tasks before it wakes a runner, which would otherwise run dry between two of them.
+     */
+    void executeAll(List<Runnable> tasks) {
+        waiting.addAll(tasks);
+        serveWaiting();
+        if (tasks.size() > 1) {
+            // The first may block, and no later task need come to notice it.
+            scheduleCheck(isCheckDue, CHECK_MILLIS);
+        }
+    }
+
+    private void serveWaiting() {
         CallbackRunner latest = newest;
         if (serving.isEmpty() && !isOutOfThreads) {
             boolean unused = startRunner();

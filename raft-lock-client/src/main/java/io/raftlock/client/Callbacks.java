@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,6 +23,9 @@ final class Callbacks {
     private final Loop loop;
     private final CallbackThreads ownThreads;
     private final Executor executor;
+
+    /** What the loop has yet to hand over. Owned by the loop. */
+    private List<Runnable> gathered = new ArrayList<>();
 
     Callbacks(Loop loop, String threadName, @Nullable Executor usersExecutor) {
         this.loop = loop;
@@ -42,10 +47,23 @@ final class Callbacks {
      * one, each would wake a thread.
      */
     private void handOverLater(Runnable guarded) {
-        try {
-            loop.execute(() -> handOver(guarded));
-        } catch (RejectedExecutionException | Error closed) {
-            handOver(guarded);
+        gathered.add(guarded);
+        if (gathered.size() == 1) {
+            try {
+                loop.execute(this::handOverGathered);
+            } catch (RejectedExecutionException | Error closed) {
+                handOverGathered();
+            }
+        }
+    }
+
+    private void handOverGathered() {
+        List<Runnable> batch = gathered;
+        gathered = new ArrayList<>();
+        if (executor == ownThreads) {
+            ownThreads.executeAll(batch);
+        } else {
+            batch.forEach(this::handOver);
         }
     }
 

@@ -43,7 +43,7 @@ final class LocalHolds implements Lender {
 
     /** Lets the call wait if a thread holds one of its locks here; otherwise returns false. */
     boolean await(AcquireCall call) {
-        if (call.lock().names().stream().noneMatch(holds::containsKey)) {
+        if (holds.isEmpty() || call.lock().names().stream().noneMatch(holds::containsKey)) {
             return false;
         }
         waiting.add(call);

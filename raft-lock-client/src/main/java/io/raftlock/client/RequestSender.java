@@ -99,8 +99,12 @@ final class RequestSender {
     }
 
     void submit(AcquireCall call) {
-        acquires.add(call);
-        sendWaiting();
+        if (urgent.isEmpty() && acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+            sendFirst(call);
+        } else {
+            acquires.add(call);
+            sendWaiting();
+        }
     }
 
     /** Sends a release, a cancel or an extension, ahead of acquires that wait to be sent. */

@@ -60,6 +60,16 @@ class CallbackThreadsTest {
     }
 
     @Test
+    void theFirstOfABatchMayWaitForTheLast() throws Exception {
+        CountDownLatch last = new CountDownLatch(1);
+
+        threads.executeAll(List.of(() -> await(last), last::countDown));
+
+        // Sooner than the first one gives up.
+        assertThat(last.await(Patience.SECONDS / 2, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void shortCallbacksNeedFewThreads() throws Exception {
         CountDownLatch ran = new CountDownLatch(100_000);
         for (int quick = 0; quick < 100_000; quick++) {
