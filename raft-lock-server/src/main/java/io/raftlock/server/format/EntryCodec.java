@@ -6,7 +6,6 @@ import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Snapshot;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,6 +22,7 @@ import java.util.List;
 public final class EntryCodec {
     private static final int HEADER_BYTES = Byte.BYTES + Long.BYTES + Short.BYTES;
     private static final int COMMAND_HEADER_BYTES = Byte.BYTES + Short.BYTES;
+    private static final int USUAL_COMMAND_BYTES = 112;
     private static final Entry MALFORMED = new Entry(0, List.of(new Command.Malformed()));
 
     private EntryCodec() {}
@@ -54,20 +54,18 @@ public final class EntryCodec {
      * @throws IllegalArgumentException if a text in it is too long or not well-formed
      */
     public static byte[] encode(Command command) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream(128);
+        FieldWriter out = FieldWriter.inMemory(USUAL_COMMAND_BYTES);
         try {
-            FieldWriter out = new FieldWriter(body, 128);
+            out.writeByte(CommandCodec.code(command.kind()));
+            out.writeShort(0); // The length, once it is known.
             CommandCodec.write(out, command);
-            out.flush();
         } catch (IOException impossible) {
             throw new UncheckedIOException("in memory", impossible);
         }
-        Invariant.check(body.size() <= 0xFFFF, "a command's length fits its field");
-        return ByteBuffer.allocate(COMMAND_HEADER_BYTES + body.size())
-                .put((byte) CommandCodec.code(command.kind()))
-                .putShort((short) body.size())
-                .put(body.toByteArray())
-                .array();
+        byte[] bytes = out.toBytes();
+        int length = bytes.length - COMMAND_HEADER_BYTES;
+        Invariant.check(length <= 0xFFFF, "a command's length fits its field");
+        return ByteBuffer.wrap(bytes).putShort(Byte.BYTES, (short) length).array();
     }
 
     /** Returns an entry made of encoded commands. */

@@ -3,10 +3,14 @@ package io.raftlock.server.format;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.LockName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /** Writes fields: numbers are big-endian, and text follows its length in two bytes. */
@@ -17,13 +21,25 @@ final class FieldWriter {
      */
     static final int MAX_TEXT_BYTES = 4_096;
 
-    private final OutputStream out;
-    private final ByteBuffer buffer;
-    private final CRC32C crc = new CRC32C();
+    /** Null if the bytes stay in the buffer, which then grows. */
+    private final @Nullable OutputStream out;
 
-    FieldWriter(OutputStream out, int bufferBytes) {
+    private final CRC32C crc = new CRC32C();
+    private ByteBuffer buffer;
+
+    FieldWriter(@Nullable OutputStream out, int bufferBytes) {
         this.out = out;
         buffer = ByteBuffer.allocate(bufferBytes);
+    }
+
+    /** Returns a writer that keeps all bytes for {@link #toBytes}. */
+    static FieldWriter inMemory(int expectedBytes) {
+        return new FieldWriter(null, expectedBytes);
+    }
+
+    /** Returns the bytes that no stream has got. */
+    byte[] toBytes() {
+        return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     void writeByte(int value) throws IOException {
@@ -88,12 +104,17 @@ final class FieldWriter {
     /** Passes all bytes to the stream, but does not flush the stream. */
     void flush() throws IOException {
         crc.update(buffer.array(), 0, buffer.position());
-        out.write(buffer.array(), 0, buffer.position());
+        Objects.requireNonNull(out, "a stream").write(buffer.array(), 0, buffer.position());
         buffer.clear();
     }
 
     private ByteBuffer room(int bytes) throws IOException {
-        if (buffer.remaining() < bytes) {
+        if (buffer.remaining() >= bytes) {
+            return buffer;
+        }
+        if (out == null) {
+            buffer = ByteBuffer.allocate(2 * buffer.capacity() + bytes).put(buffer.flip());
+        } else {
             flush();
         }
         return buffer;
