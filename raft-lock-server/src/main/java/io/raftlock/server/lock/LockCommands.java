@@ -1,7 +1,6 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -10,95 +9,33 @@ import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 
-/** Carries out the commands that concern locks. Owned by the state machine. */
+/** Carries out what clients ask of locks. Owned by the state machine. */
 final class LockCommands {
     private final Sessions sessions;
     private final Locks locks;
     private final Deadlocks deadlocks;
     private final Recalls recalls;
     private final Quotas quotas;
-
-    /** Added to every token. */
-    private final long epochBase;
+    private final Claims claims;
 
     private long clockMillis;
-    private int format;
     private List<Notice> notices = List.of();
-    private List<Long> heldMillis = List.of();
 
-    LockCommands(Sessions sessions, Locks locks, Recalls recalls, Quotas quotas, long epochBase) {
+    LockCommands(Sessions sessions, Locks locks, Recalls recalls, Quotas quotas, Claims claims) {
         this.recalls = recalls;
         this.quotas = quotas;
         this.sessions = sessions;
         this.locks = locks;
-        this.epochBase = epochBase;
+        this.claims = claims;
         deadlocks = new Deadlocks(locks);
     }
 
-    /**
-     * Prepares for the next command.
-     *
-     * @param clockMillis the cluster clock
-     * @param format that all members can read
-     * @param effect of the entry, which the command adds to
-     */
-    void begin(long clockMillis, int format, Applied effect) {
+    /** Prepares for the next entry, whose commands add to these notices. */
+    void begin(long clockMillis, List<Notice> notices) {
         this.clockMillis = clockMillis;
-        this.format = format;
-        notices = effect.notices();
-        heldMillis = effect.heldMillis();
-    }
-
-    /** Ends all holds and waits of sessions that end together. */
-    void endAll(LogPosition at, List<Session> ended) {
-        // Waits end first, or a lock could pass to a claim that ends too. The next hold would have
-        // the same token.
-        List<LockName> awaited = new ArrayList<>();
-        ended.forEach(session -> endWaits(session, awaited));
-        ended.forEach(session -> endHolds(at, session));
-        awaited.forEach(name -> admitWaiters(at, name));
-    }
-
-    private void endWaits(Session session, List<LockName> awaited) {
-        for (Claim claim : session.claims()) {
-            if (!locks.isHeldBy(claim)) {
-                stopWaiting(session, claim);
-                awaited.addAll(claim.names());
-            }
-        }
-    }
-
-    private void endHolds(LogPosition at, Session session) {
-        for (Claim claim : session.claims()) {
-            endHold(at, session, claim);
-        }
-    }
-
-    /**
-     * Ends all waits for locks that their users may no longer acquire, and recalls those that they
-     * cache.
-     */
-    void denyWaits(LogPosition at, Access access) {
-        List<LockName> awaited = new ArrayList<>();
-        for (Session session : sessions.all()) {
-            for (Claim claim : session.claims()) {
-                if (access.mayAcquire(session, claim.names())) {
-                    continue;
-                }
-                if (locks.isHeldBy(claim)) {
-                    recalls.recall(claim.lock(), notices);
-                } else {
-                    stopWaiting(session, claim);
-                    session.requests()
-                            .update(claim.number(), new Outcome.Refused(ErrorCode.DENIED));
-                    awaited.addAll(claim.names());
-                }
-            }
-        }
-        awaited.forEach(name -> admitWaiters(at, name));
+        this.notices = notices;
     }
 
     /** Carries out a request that has not been here before. */
@@ -159,7 +96,7 @@ final class LockCommands {
     }
 
     private Outcome grantAtOnce(LogPosition at, Session session, Claim claim) {
-        Grant grant = grant(at, claim);
+        Grant grant = claims.grant(at, claim);
         locks.add(grant);
         session.add(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
@@ -201,10 +138,10 @@ final class LockCommands {
             return new Outcome.Cancelled();
         }
         if (locks.isHeldBy(claim)) {
-            stopHolding(at, session, claim);
+            claims.stopHolding(at, session, claim);
         } else {
-            stopWaiting(session, claim);
-            claim.names().forEach(name -> admitWaiters(at, name));
+            claims.stopWaiting(session, claim);
+            claim.names().forEach(name -> claims.admitWaiters(at, name));
         }
         session.requests().update(claim.number(), cancelled);
         return new Outcome.Cancelled();
@@ -215,7 +152,7 @@ final class LockCommands {
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        endHold(at, session, hold.claim());
+        claims.endHold(at, session, hold.claim());
         return new Outcome.Released();
     }
 
@@ -291,7 +228,7 @@ final class LockCommands {
         if (overQuota != null) {
             return overQuota;
         }
-        Grant grant = grant(at, claim);
+        Grant grant = claims.grant(at, claim);
         locks.replace(reserved, grant);
         session.add(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
@@ -309,7 +246,7 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
         locks.resize(resize.name(), resize.permits());
-        admitWaiters(at, resize.name());
+        claims.admitWaiters(at, resize.name());
         return new Outcome.Done();
     }
 
@@ -334,7 +271,7 @@ final class LockCommands {
         }
         if (remaining == 0) {
             locks.resize(name, LockMode.MAX_PERMITS);
-            admitWaiters(at, name);
+            claims.admitWaiters(at, name);
         }
         return new Outcome.Counted(remaining);
     }
@@ -348,106 +285,9 @@ final class LockCommands {
         return latch.count() == count ? null : ErrorCode.WRONG_KIND;
     }
 
-    Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
-        Lock lock = locks.find(expire.name());
-        List<Grant> expired =
-                lock == null
-                        ? List.of()
-                        : lock.grants().stream()
-                                .filter(hold -> hold.token() == expire.token())
-                                .filter(hold -> hold.isExpired(clockMillis))
-                                .toList();
-        if (expired.isEmpty()) {
-            return new Outcome.Overtaken();
-        }
-        for (Grant hold : expired) {
-            Claim claim = hold.claim();
-            if (claim.isReservation()) {
-                locks.passOn(claim, next -> grantWaiter(at, next));
-                continue;
-            }
-            expire(at, sessions.get(claim.session()), hold);
-        }
-        return new Outcome.Done();
-    }
-
-    private void expire(LogPosition at, Session session, Grant hold) {
-        long number = hold.claim().number();
-        Recall forced = session.recalls().forced(number);
-        if (forced != null) {
-            session.recalls().put(new Recall(number, hold.token(), forced.graceEndMillis(), true));
-            // A late retry must not be granted what the next owner has.
-            session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
-            // Before the next grant: a client of version 1 has not heard the recall.
-            notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
-        }
-        // An extension may have set an end before that of the shortest hold.
-        endHold(at, session, hold.claim());
-        if (forced == null) {
-            notices.add(
-                    new Notice.HoldEnded(
-                            session.id(), number, hold.token(), EndReason.MAX_HOLD_REACHED));
-        }
-    }
-
-    // -- holds and waits
-
     private @Nullable Grant find(LockName name, Session session, long owner, long token) {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.grantOf(new Owner(session.id(), owner), token);
         return hold != null && hold.token() == token ? hold : null;
-    }
-
-    /** After a wait has ended, those behind it may fit. */
-    private void admitWaiters(LogPosition at, LockName name) {
-        locks.admit(name, next -> grantWaiter(at, next));
-    }
-
-    private void stopWaiting(Session session, Claim claim) {
-        locks.dequeue(claim);
-        session.waitEnded(claim);
-        session.remove(claim);
-    }
-
-    /** Ends a hold that was wanted. The lock may have to stay taken for a while. */
-    private void endHold(LogPosition at, Session session, Claim claim) {
-        Grant hold = locks.grantOf(claim);
-        Grant rest = hold == null ? null : hold.withoutSession(clockMillis);
-        if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
-            heldMillis.add(clockMillis - hold.sinceMillis());
-        }
-        if (hold != null && rest != null && session.recalls().forced(claim.number()) == null) {
-            session.remove(claim);
-            locks.replace(hold, rest);
-        } else {
-            stopHolding(at, session, claim);
-        }
-    }
-
-    private void stopHolding(LogPosition at, Session session, Claim claim) {
-        session.remove(claim);
-        locks.passOn(claim, next -> grantWaiter(at, next));
-    }
-
-    private Grant grantWaiter(LogPosition at, Claim next) {
-        Grant grant = grant(at, next);
-        Outcome.Granted granted = new Outcome.Granted(grant.token(), grant.deadlineMillis());
-        Session session = sessions.get(next.session());
-        session.waitEnded(next);
-        // A retry must learn of the grant, not that the request was queued.
-        session.requests().update(next.number(), granted);
-        notices.add(
-                new Notice.WaiterGranted(
-                        next.session(), next.number(), grant.token(), grant.deadlineMillis()));
-        return grant;
-    }
-
-    private Grant grant(LogPosition at, Claim claim) {
-        long deadlineMillis =
-                claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
-        // Older snapshots have no place for it, and all nodes must agree.
-        long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
-        recalls.offerTokens(claim);
-        return new Grant(claim, epochBase + at.value(), sinceMillis, deadlineMillis);
     }
 }

@@ -1,14 +1,11 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
-import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.protocol.UserChange;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +24,9 @@ public final class LockStateMachine {
     private final Recalls recalls = new Recalls(sessions, locks);
     private final Quotas quotas;
     private final Inventory inventory;
+    private final Claims claims;
     private final LockCommands lockCommands;
+    private final SessionCommands sessionCommands;
 
     /**
      * Added to every token and to every session's id. A restored cluster has a higher one, so that
@@ -51,13 +50,15 @@ public final class LockStateMachine {
     public LockStateMachine(Snapshot from) {
         epochBase = from.epochBase();
         quotas = new Quotas(from.quotas(), sessions, locks);
-        lockCommands = new LockCommands(sessions, locks, recalls, quotas, epochBase);
+        claims = new Claims(sessions, locks, recalls, epochBase);
+        lockCommands = new LockCommands(sessions, locks, recalls, quotas, claims);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
         graceEndMillis = from.graceEndMillis();
         format = from.format();
         membership = from.membership();
         access = new Access(from.users());
+        sessionCommands = new SessionCommands(sessions, access, quotas, claims, epochBase);
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
@@ -92,8 +93,10 @@ public final class LockStateMachine {
         notices = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
         Applied effect = new Applied(outcomes, notices, new ArrayList<>());
+        lockCommands.begin(clockMillis, notices);
+        sessionCommands.begin(clockMillis, notices);
         for (Command command : entry.commands()) {
-            lockCommands.begin(clockMillis, format, effect);
+            claims.begin(clockMillis, format, effect);
             outcomes.add(apply(LogPosition.of(index, outcomes.size()), command));
         }
         long firstSpare = epochBase + LogPosition.of(index, 0).value() + outcomes.size();
@@ -105,11 +108,13 @@ public final class LockStateMachine {
 
         return switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
-                    openSession(at, (Command.OpenSession) command);
-            case CLOSE_SESSION -> closeSession(at, (Command.CloseSession) command);
-            case EXPIRE_SESSION -> expireSession(at, (Command.ExpireSession) command);
-            case CHECKPOINT_TTL -> checkpointTtl((Command.CheckpointTtl) command);
-            case RESET_TTL -> resetTtl(at, (Command.ResetTtl) command);
+                    sessionCommands.openSession(
+                            at, (Command.OpenSession) command, isInGracePeriod());
+            case CLOSE_SESSION -> sessionCommands.closeSession(at, (Command.CloseSession) command);
+            case EXPIRE_SESSION ->
+                    sessionCommands.expireSession(at, (Command.ExpireSession) command);
+            case CHECKPOINT_TTL -> sessionCommands.checkpointTtl((Command.CheckpointTtl) command);
+            case RESET_TTL -> sessionCommands.resetTtl(at, (Command.ResetTtl) command);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     ACQUIRE_WITH_CACHING,
@@ -122,14 +127,14 @@ public final class LockStateMachine {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     applyOnce(at, (Command.Numbered) command);
-            case EXPIRE_HOLD -> lockCommands.expireHold(at, (Command.ExpireHold) command);
+            case EXPIRE_HOLD -> claims.expireHold(at, (Command.ExpireHold) command);
             case FORCE_RELEASE ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
             case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
             case STAMP -> new Outcome.Done();
             case RAISE_FORMAT -> raiseFormat((Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
-            case CHANGE_USER -> changeUser(at, (Command.ChangeUser) command);
+            case CHANGE_USER -> sessionCommands.changeUser(at, (Command.ChangeUser) command);
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
@@ -337,106 +342,6 @@ public final class LockStateMachine {
                 && locks.objectionTo(claim) == null
                 && !locks.admits(claim)
                 && recalls.cachedHolds(acquire.lock()).isEmpty();
-    }
-
-    // -- sessions
-
-    private Outcome openSession(LogPosition at, Command.OpenSession open) {
-        Session existing = sessions.find(open.secret());
-        if (existing != null) {
-            sessions.touch(existing, at);
-            return new Outcome.SessionOpened(existing.id(), existing.ttlMillis());
-        }
-        if (open.ttlMillis() < ProtocolLimits.MIN_SESSION_TTL_MILLIS
-                || open.ttlMillis() > ProtocolLimits.MAX_SESSION_TTL_MILLIS) {
-            return new Outcome.Refused(ErrorCode.INVALID_TTL);
-        }
-        if (access.find(open.user()) == null) {
-            // The user was withdrawn while the command was on its way.
-            return new Outcome.Refused(ErrorCode.DENIED);
-        }
-        if (isInGracePeriod()) {
-            return new Outcome.Refused(ErrorCode.BUSY);
-        }
-        if (sessions.isFull()) {
-            return new Outcome.Refused(ErrorCode.TOO_MANY_SESSIONS);
-        }
-        String client = access.clientName(open.user(), open.metadata());
-        Outcome overQuota = quotas.objectionToSession(client);
-        if (overQuota != null) {
-            return overQuota;
-        }
-        Session session =
-                new Session(new SessionId(epochBase + at.value()), at, open, sessions.join(client));
-        sessions.add(session);
-        notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
-        return new Outcome.SessionOpened(session.id(), session.ttlMillis());
-    }
-
-    private Outcome closeSession(LogPosition at, Command.CloseSession close) {
-        Session session = sessions.find(close.session());
-        if (session == null) {
-            return new Outcome.SessionClosed();
-        }
-        if (!session.secret().equals(close.secret())) {
-            return new Outcome.Refused(ErrorCode.DENIED);
-        }
-        end(at, List.of(session), EndReason.SESSION_CLOSED);
-        return new Outcome.SessionClosed();
-    }
-
-    private Outcome expireSession(LogPosition at, Command.ExpireSession expire) {
-        Session session = sessions.find(expire.session());
-        if (session == null || session.lastCommand() != expire.lastCommand()) {
-            return new Outcome.Overtaken();
-        }
-        end(at, List.of(session), EndReason.SESSION_EXPIRED);
-        return new Outcome.Done();
-    }
-
-    private Outcome checkpointTtl(Command.CheckpointTtl checkpoint) {
-        Session session = sessions.find(checkpoint.session());
-        if (session == null
-                || session.lastCommand() != checkpoint.lastCommand()
-                || session.hasCheckpoint()) {
-            return new Outcome.Overtaken();
-        }
-        long silentMillis = checkpoint.silentMillis();
-        if (silentMillis < 0 || silentMillis > session.ttlMillis()) {
-            return new Outcome.Refused(ErrorCode.MALFORMED);
-        }
-        // The entry was stamped after the silence was measured, so the deadline is not early.
-        sessions.checkpoint(session, clockMillis - silentMillis + session.ttlMillis());
-        return new Outcome.Done();
-    }
-
-    private Outcome resetTtl(LogPosition at, Command.ResetTtl reset) {
-        Session session = sessions.find(reset.session());
-        if (session == null) {
-            return new Outcome.Overtaken();
-        }
-        sessions.touch(session, at);
-        return new Outcome.Done();
-    }
-
-    /** A session belongs to a user at any time, so it ends with its user. */
-    private Outcome changeUser(LogPosition at, Command.ChangeUser command) {
-        UserChange change = command.change();
-        Outcome outcome = access.change(epochBase + at.value(), change, sessions.size() > 0);
-        if (change instanceof UserChange.Renew || change instanceof UserChange.Remove) {
-            end(at, sessions.withoutUser(access), EndReason.SESSION_CLOSED);
-        } else if (change instanceof UserChange.Revoke) {
-            lockCommands.denyWaits(at, access);
-        }
-        return outcome;
-    }
-
-    private void end(LogPosition at, List<Session> ended, EndReason reason) {
-        lockCommands.endAll(at, ended);
-        for (Session session : ended) {
-            sessions.remove(session);
-            notices.add(new Notice.SessionEnded(session.id(), reason));
-        }
     }
 
     // -- requests that take effect once

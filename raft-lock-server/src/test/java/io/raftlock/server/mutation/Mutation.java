@@ -19,16 +19,16 @@ public enum Mutation {
             "if (false) {"),
     A_CANCEL_DOES_NOT_END_A_HOLD(
             "lock/LockCommands",
-            "        if (locks.isHeldBy(claim)) {\n            stopHolding",
-            "        if (locks.isHeldBy(claim)) {\n            if (false) stopHolding"),
+            "        if (locks.isHeldBy(claim)) {\n            claims.stopHolding",
+            "        if (locks.isHeldBy(claim)) {\n            if (false) claims.stopHolding"),
 
     WAITS_OUTLIVE_THEIR_SESSION(
-            "lock/LockCommands",
+            "lock/Claims",
             "if (!locks.isHeldBy(claim)) {\n                stopWaiting(session, claim);",
             "if (!locks.isHeldBy(claim)) {\n                session.remove(claim);"),
 
     AN_EXPIRY_IS_NOT_CHECKED_AGAIN(
-            "lock/LockStateMachine",
+            "lock/SessionCommands",
             "if (session == null || session.lastCommand() != expire.lastCommand()) {",
             "if (session == null) {"),
     KEEP_ALIVES_ARE_CONFIRMED_WITHOUT_A_MAJORITY(
@@ -60,7 +60,7 @@ public enum Mutation {
             "} else if (false) {"),
 
     AN_EXPIRY_IS_NOT_BOUND_TO_ITS_GRANT(
-            "lock/LockCommands", ".filter(hold -> hold.token() == expire.token())", ""),
+            "lock/Claims", ".filter(hold -> hold.token() == expire.token())", ""),
     A_RETRIED_RELEASE_IS_REFUSED(
             "lock/LockStateMachine",
             "        if (firstAnswer != null) {",
@@ -87,9 +87,9 @@ public enum Mutation {
             ""),
 
     A_SESSION_SURVIVES_ITS_USER(
-            "lock/LockStateMachine", "sessions.withoutUser(access)", "List.of()"),
+            "lock/SessionCommands", "sessions.withoutUser(access)", "List.of()"),
     A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE(
-            "lock/LockStateMachine", "if (access.find(open.user()) == null) {", "if (false) {"),
+            "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
     A_RESTORED_CLUSTER_SERVES_AT_ONCE(
             "backup/FirstState", "                graceMillis(copy),", "                0,"),
@@ -137,7 +137,7 @@ public enum Mutation {
             "deadlines.remove(ended);\n        for (LockName name : List.of(claim.name())) {"),
 
     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION(
-            "lock/LockCommands",
+            "lock/Claims",
             "for (Claim claim : session.claims()) {\n            endHold(",
             "for (Claim claim : session.claims()) {\n            stopHolding("),
     A_DETACHED_HOLD_ENDS_AT_ONCE(

@@ -1,0 +1,136 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.UserChange;
+
+import java.util.List;
+
+/** Carries out the commands that open, time and end sessions. Owned by the state machine. */
+final class SessionCommands {
+    private final Sessions sessions;
+    private final Access access;
+    private final Quotas quotas;
+    private final Claims claims;
+
+    /** Added to the id of every session and user. */
+    private final long epochBase;
+
+    private long clockMillis;
+    private List<Notice> notices = List.of();
+
+    SessionCommands(
+            Sessions sessions, Access access, Quotas quotas, Claims claims, long epochBase) {
+        this.sessions = sessions;
+        this.access = access;
+        this.quotas = quotas;
+        this.claims = claims;
+        this.epochBase = epochBase;
+    }
+
+    /** Prepares for the next entry, whose commands add to these notices. */
+    void begin(long clockMillis, List<Notice> notices) {
+        this.clockMillis = clockMillis;
+        this.notices = notices;
+    }
+
+    Outcome openSession(LogPosition at, Command.OpenSession open, boolean isInGracePeriod) {
+        Session existing = sessions.find(open.secret());
+        if (existing != null) {
+            sessions.touch(existing, at);
+            return new Outcome.SessionOpened(existing.id(), existing.ttlMillis());
+        }
+        if (open.ttlMillis() < ProtocolLimits.MIN_SESSION_TTL_MILLIS
+                || open.ttlMillis() > ProtocolLimits.MAX_SESSION_TTL_MILLIS) {
+            return new Outcome.Refused(ErrorCode.INVALID_TTL);
+        }
+        if (access.find(open.user()) == null) {
+            // The user was withdrawn while the command was on its way.
+            return new Outcome.Refused(ErrorCode.DENIED);
+        }
+        if (isInGracePeriod) {
+            return new Outcome.Refused(ErrorCode.BUSY);
+        }
+        if (sessions.isFull()) {
+            return new Outcome.Refused(ErrorCode.TOO_MANY_SESSIONS);
+        }
+        String client = access.clientName(open.user(), open.metadata());
+        Outcome overQuota = quotas.objectionToSession(client);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        Session session =
+                new Session(new SessionId(epochBase + at.value()), at, open, sessions.join(client));
+        sessions.add(session);
+        notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
+        return new Outcome.SessionOpened(session.id(), session.ttlMillis());
+    }
+
+    Outcome closeSession(LogPosition at, Command.CloseSession close) {
+        Session session = sessions.find(close.session());
+        if (session == null) {
+            return new Outcome.SessionClosed();
+        }
+        if (!session.secret().equals(close.secret())) {
+            return new Outcome.Refused(ErrorCode.DENIED);
+        }
+        end(at, List.of(session), EndReason.SESSION_CLOSED);
+        return new Outcome.SessionClosed();
+    }
+
+    Outcome expireSession(LogPosition at, Command.ExpireSession expire) {
+        Session session = sessions.find(expire.session());
+        if (session == null || session.lastCommand() != expire.lastCommand()) {
+            return new Outcome.Overtaken();
+        }
+        end(at, List.of(session), EndReason.SESSION_EXPIRED);
+        return new Outcome.Done();
+    }
+
+    Outcome checkpointTtl(Command.CheckpointTtl checkpoint) {
+        Session session = sessions.find(checkpoint.session());
+        if (session == null
+                || session.lastCommand() != checkpoint.lastCommand()
+                || session.hasCheckpoint()) {
+            return new Outcome.Overtaken();
+        }
+        long silentMillis = checkpoint.silentMillis();
+        if (silentMillis < 0 || silentMillis > session.ttlMillis()) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        // The entry was stamped after the silence was measured, so the deadline is not early.
+        sessions.checkpoint(session, clockMillis - silentMillis + session.ttlMillis());
+        return new Outcome.Done();
+    }
+
+    Outcome resetTtl(LogPosition at, Command.ResetTtl reset) {
+        Session session = sessions.find(reset.session());
+        if (session == null) {
+            return new Outcome.Overtaken();
+        }
+        sessions.touch(session, at);
+        return new Outcome.Done();
+    }
+
+    /** A session belongs to a user at any time, so it ends with its user. */
+    Outcome changeUser(LogPosition at, Command.ChangeUser command) {
+        UserChange change = command.change();
+        Outcome outcome = access.change(epochBase + at.value(), change, sessions.size() > 0);
+        if (change instanceof UserChange.Renew || change instanceof UserChange.Remove) {
+            end(at, sessions.withoutUser(access), EndReason.SESSION_CLOSED);
+        } else if (change instanceof UserChange.Revoke) {
+            claims.denyWaits(at, access);
+        }
+        return outcome;
+    }
+
+    private void end(LogPosition at, List<Session> ended, EndReason reason) {
+        claims.endAll(at, ended);
+        for (Session session : ended) {
+            sessions.remove(session);
+            notices.add(new Notice.SessionEnded(session.id(), reason));
+        }
+    }
+}
