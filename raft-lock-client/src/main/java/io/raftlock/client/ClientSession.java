@@ -1,6 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -26,6 +25,7 @@ final class ClientSession implements Lender {
     private final SessionSecret secret;
     private final SessionHolds holds;
     private final SessionAcquires acquires;
+    private final SessionAnswers answers;
     private volatile @Nullable Opened opened;
     private volatile @Nullable LossReason ended;
 
@@ -80,6 +80,7 @@ final class ClientSession implements Lender {
         this.keeper = keeper;
         this.holds = new SessionHolds(loop, callbacks, this, sender);
         this.acquires = new SessionAcquires(this, loop, sender, holds, callbacks);
+        this.answers = new SessionAnswers(this, sender, holds, acquires, keeper);
     }
 
     SessionSecret secret() {
@@ -226,134 +227,15 @@ final class ClientSession implements Lender {
     }
 
     void answered(NumberedRequest request, Response response, long sentNanos) {
-        if (ended != null || !request.wasSentBy(sentNanos)) {
-            return;
-        }
-        if (response instanceof Response.Refused refused) {
-            refused(request, refused);
-        } else if (confirms(response)) {
-            confirm(sentNanos);
-            completed(request, response, sentNanos);
-        } else {
-            sender.retry(request);
-        }
-    }
-
-    private static boolean confirms(Response response) {
-        return response instanceof Response.Granted
-                || response instanceof Response.Queued
-                || response instanceof Response.Released
-                || response instanceof Response.Done
-                || response instanceof Response.Counted
-                || response instanceof Response.Cancelled;
+        answers.answered(request, response, sentNanos);
     }
 
     /** The session was alive when that frame arrived, which was after it was sent. */
-    private void confirm(long sentNanos) {
+    void confirm(long sentNanos) {
         Opened current = opened;
         if (current != null) {
             current.lease.confirm(loop.nanoTime(), sentNanos);
             keeper.confirmed(this);
-        }
-    }
-
-    private void completed(NumberedRequest request, Response response, long sentNanos) {
-        if (ended != null || request.isAnswered()) {
-            return;
-        }
-        if (request instanceof AcquireCall call) {
-            acquireAnswered(call, response, sentNanos);
-        } else if (request instanceof CancelCall cancel) {
-            acquires.ended(cancel.acquire());
-            sender.settle(cancel);
-        } else if (request instanceof ReleaseCall release) {
-            sender.settle(release);
-            release.promise().complete(release.hold());
-        } else if (request instanceof CommandCall command) {
-            sender.settle(command);
-            command.promise().complete(response);
-        } else if (request instanceof RenewCall renew) {
-            sender.settle(renew);
-            cache().renewed(renew.granted(), response);
-        } else if (request instanceof ExtendCall extend
-                && response instanceof Response.Granted granted) {
-            sender.settle(extend);
-            extended(extend, granted, sentNanos);
-        }
-    }
-
-    private void extended(ExtendCall extend, Response.Granted granted, long sentNanos) {
-        holds.sampleClock(extend, granted, sentNanos);
-        Hold hold = extend.hold();
-        if (holds.extend(extend, granted.grant())) {
-            extend.promise().complete(hold);
-            return;
-        }
-        LossReason lost = hold.lossReason();
-        extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);
-        if (lost != null) {
-            // The old end came before this answer, but the cluster has the new one.
-            release(ReleaseCall.unawaited(hold));
-        }
-    }
-
-    private void acquireAnswered(AcquireCall call, Response response, long sentNanos) {
-        if (response instanceof Response.Granted granted) {
-            holds.sampleClock(call, granted, sentNanos);
-            acquires.granted(call, granted.grant());
-        } else if (response instanceof Response.Queued queued) {
-            acquires.queued(call, queued);
-            keeper.queued(this);
-        }
-    }
-
-    private void refused(NumberedRequest request, Response.Refused refused) {
-        ErrorCode code = refused.code();
-        if (request.isAnswered()) {
-            return;
-        }
-        if (code == ErrorCode.BUSY || code == ErrorCode.TOO_MANY_REQUESTS) {
-            sender.retryBusy(request, Messages.of(refused));
-        } else if (code == ErrorCode.SESSION_EXPIRED) {
-            keeper.lost(this, LossReason.SESSION_EXPIRED, refused.message());
-        } else if (request instanceof AcquireCall call) {
-            acquires.refused(call, refused);
-        } else if (request instanceof CancelCall cancel) {
-            acquires.ended(cancel.acquire());
-            sender.settle(cancel);
-        } else if (request instanceof ReleaseCall release) {
-            sender.settle(release);
-            releaseRefused(release, refused);
-        } else if (request instanceof ExtendCall extend) {
-            sender.settle(extend);
-            extendRefused(extend, refused);
-        } else if (request instanceof CommandCall command) {
-            sender.settle(command);
-            command.promise().fail(() -> Messages.refusal(command.name(), refused));
-        } else if (request instanceof RenewCall renew) {
-            sender.settle(renew);
-            cache().renewed(renew.granted(), refused);
-        }
-    }
-
-    private void releaseRefused(ReleaseCall release, Response.Refused refused) {
-        if (refused.code() == ErrorCode.NOT_HOLDER) {
-            release.lost(LossReason.NO_LONGER_HELD);
-        } else {
-            release.promise().fail(() -> Messages.refusal(release.hold().name(), refused));
-        }
-        if (release.isDetach()) {
-            // The cluster may still have the hold, which this client has given up.
-            release(ReleaseCall.unawaited(release.hold()));
-        }
-    }
-
-    private void extendRefused(ExtendCall extend, Response.Refused refused) {
-        if (refused.code() == ErrorCode.NOT_HOLDER) {
-            holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
-            extend.lost(LossReason.NO_LONGER_HELD);
-        } else {
-            extend.refused(refused);
         }
     }
 

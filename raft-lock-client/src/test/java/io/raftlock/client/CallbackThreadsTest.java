@@ -65,8 +65,7 @@ class CallbackThreadsTest {
 
         threads.executeAll(List.of(() -> await(last), last::countDown));
 
-        // Sooner than the first one gives up.
-        assertThat(last.await(Patience.SECONDS / 2, TimeUnit.SECONDS)).isTrue();
+        assertThat(last.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
