@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The holds of a session, and the cluster clock by which some of them end. Owned by the loop. */
 final class SessionHolds {
-
     private final Loop loop;
     private final Callbacks callbacks;
     private final ClientSession session;

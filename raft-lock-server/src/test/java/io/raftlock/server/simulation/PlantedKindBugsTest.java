@@ -37,8 +37,7 @@ class PlantedKindBugsTest {
 
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),
-        A_WAIT_OUTLIVES_ITS_RIGHT(
-                "lock/LockStateMachine", "lockCommands.denyWaits(at, access);", ""),
+        A_WAIT_OUTLIVES_ITS_RIGHT("lock/SessionCommands", "claims.denyWaits(at, access);", ""),
         A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL(
                 "lock/User", "allows(action, lock)", "prefix() != null");
 
