@@ -1,6 +1,5 @@
 package io.raftlock.chaos.checker;
 
-import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.LoggedHold;
@@ -12,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * No two clients believe at the same time that they hold a lock, unless its kind allows it. A
  * client's belief lasts from the answer to its acquire until the last time that its guard confirmed
- * the hold. If the process was paused, both ends are conservative, so a pause is no excuse. A clock
- * with a wrong rate is.
+ * the hold, if it ever did. If the process was paused, both ends are conservative, so a pause is no
+ * excuse. A clock with a wrong rate is.
  */
 final class BeliefCheck extends Check {
     BeliefCheck() {
@@ -55,13 +55,15 @@ final class BeliefCheck extends Check {
         RunHistory history = evidence.history();
         List<Belief> beliefs = new ArrayList<>();
         for (Operation call : calls) {
-            Event.Returned returned = call.returned();
-            boolean granted = call.isGranted();
             // If the first answer to a request was lost, the hold belongs to its retry.
-            if (returned != null && (granted || !history.beliefs(call.call()).isEmpty())) {
-                long from = returned.atNanos();
-                long to = Math.max(from, history.believedUntil(call.call()).orElse(from));
-                beliefs.add(new Belief(call, holdOf(call, evidence), from, to));
+            OptionalLong until = history.confirmedUntil(call);
+            if (until.isPresent()) {
+                beliefs.add(
+                        new Belief(
+                                call,
+                                holdOf(call, evidence),
+                                call.returnedNanos(),
+                                until.getAsLong()));
             }
         }
         beliefs.sort(Comparator.comparingLong(Belief::fromNanos));

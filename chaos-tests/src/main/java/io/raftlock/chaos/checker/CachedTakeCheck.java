@@ -49,9 +49,7 @@ final class CachedTakeCheck extends Check {
                 report(take, "which the log has not given to its client");
                 return;
             }
-            // A pause can delay the report of the answer, so only a later look of the guard counts.
-            long believed = evidence.history().believedUntil(take.call()).orElse(0);
-            long usedNanos = believed > take.returnedNanos() ? believed : take.invokedNanos();
+            long usedNanos = evidence.history().confirmedUntil(take).orElse(take.invokedNanos());
             long endedBy = times.appliedByNanos(held.ended());
             if (usedNanos > endedBy && !clocks.wereUnreliable(take.client(), endedBy, usedNanos)) {
                 report(

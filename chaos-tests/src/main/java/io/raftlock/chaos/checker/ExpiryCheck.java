@@ -156,7 +156,7 @@ final class ExpiryCheck extends Check {
                 return;
             }
             findings.examined();
-            OptionalLong until = evidence.history().believedUntil(call.call());
+            OptionalLong until = evidence.history().confirmedUntil(call);
             long endedBy = times.appliedByNanos(held.ended());
             if (until.isPresent()
                     && until.getAsLong() > endedBy

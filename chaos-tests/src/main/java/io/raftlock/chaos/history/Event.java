@@ -114,7 +114,7 @@ public sealed interface Event {
      *
      * @param call id of the acquire
      * @param atNanos the last time at which the client's guard confirmed the hold, read before the
-     *     guard was asked
+     *     guard was asked. If it never did, the time at which the acquire returned
      * @param over whether the hold has ended. Otherwise another event for this call follows
      * @param lost whether the client lost the lock instead of releasing it
      */

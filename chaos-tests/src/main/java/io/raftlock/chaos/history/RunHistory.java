@@ -149,9 +149,17 @@ public final class RunHistory {
         return beliefs.getOrDefault(call, List.of());
     }
 
-    /** Returns the last time at which the client's guard confirmed the hold of a call. */
+    /** Returns the last time at which the client reported the hold of a call. */
     public OptionalLong believedUntil(long call) {
         return beliefs(call).stream().mapToLong(Event.Believed::atNanos).max();
+    }
+
+    /**
+     * Returns the last time at which the client's guard confirmed the hold of a call, or empty if
+     * it never did. The answer itself confirms nothing: a pause can delay it beyond the lease.
+     */
+    public OptionalLong confirmedUntil(Operation call) {
+        return believedUntil(call.call()).stream().filter(at -> at > call.returnedNanos()).max();
     }
 
     /** Returns all faults, in order of their beginning. */

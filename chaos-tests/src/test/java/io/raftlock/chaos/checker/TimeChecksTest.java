@@ -130,6 +130,25 @@ class TimeChecksTest {
     }
 
     @Test
+    void aGrantThatAPausedClientReadsAfterItsExpiryCountsOnlyIfTheGuardConfirmsIt() {
+        run.session("B");
+        run.lock("A", "k", 10, TTL + 50);
+        long paused = run.lastCall();
+        run.log().stamp(TTL + 30);
+        run.log().expire(run.session("A"));
+        run.lock("B", "k", TTL + 25, TTL + 30);
+        run.believes(run.lastCall(), TTL + 90);
+
+        run.event(new Event.Believed((TTL + 50) * RunFixture.MILLI, paused, true, true));
+        assertThat(expiry(CheckSettings.DEFAULT)).isEmpty();
+        assertThat(belief(CheckSettings.DEFAULT)).isEmpty();
+
+        run.believes(paused, TTL + 51);
+        assertThat(expiry(CheckSettings.DEFAULT)).hasSize(1);
+        assertThat(belief(CheckSettings.DEFAULT)).hasSize(1);
+    }
+
+    @Test
     void aGuardThatSaysHeldAfterTheExpiryIsRejected() {
         expiryAt(TTL + 30, TTL + 30);
         run.believes(1, TTL + 29);
