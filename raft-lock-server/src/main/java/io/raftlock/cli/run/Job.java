@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A command and all that it starts: a session of the operating system. That is its process group,
  * and the groups that programs such as {@code timeout} make for their children.
  */
 final class Job {
-    /** The watchdog continues it, so the command never runs unguarded. */
-    private static final String GATE = "kill -s STOP $$; exec -- \"$@\"";
+    /** Waits for the watchdog's word, so the command never runs unguarded, and ends without it. */
+    private static final String GATE = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     // Fields of /proc/PID/stat, counted from behind the name.
     private static final int STATE = 0;
@@ -28,9 +29,16 @@ final class Job {
         this.command = command;
     }
 
-    /** Starts it stopped, with the input and output of this process. */
-    static Job prepare(List<String> command, Map<String, String> variables) throws IOException {
-        ProcessBuilder builder = inNewSession(GATE, "raft-lock", command).inheritIO();
+    /**
+     * Starts it with the input and output of this process.
+     *
+     * @param gate a pipe from which it reads a line before it runs the command
+     */
+    static Job prepare(Path gate, List<String> command, Map<String, String> variables)
+            throws IOException {
+        List<String> arguments =
+                Stream.concat(Stream.of(gate.toString()), command.stream()).toList();
+        ProcessBuilder builder = inNewSession(GATE, "raft-lock", arguments).inheritIO();
         builder.environment().putAll(variables);
         return new Job(builder.start());
     }

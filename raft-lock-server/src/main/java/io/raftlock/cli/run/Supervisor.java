@@ -46,6 +46,7 @@ final class Supervisor {
     int run(List<String> command, Signals signals) throws IOException, InterruptedException {
         Job job =
                 Job.prepare(
+                        watchdog.gate(),
                         command,
                         Map.of(
                                 "RAFT_LOCK_TOKEN", Long.toString(grant.token().value()),

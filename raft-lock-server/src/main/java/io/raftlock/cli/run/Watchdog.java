@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +42,11 @@ final class Watchdog implements AutoCloseable {
             throw new IOException("the watchdog did not start");
         }
         return watchdog;
+    }
+
+    /** Returns the pipe on which a job waits for {@link #guard}. It ends with the watchdog. */
+    Path gate() {
+        return Path.of("/proc/" + process.pid() + "/fd/4");
     }
 
     /** Lets the job begin. This is the first order. */

@@ -63,19 +63,21 @@ check_deadlines() {
 
 # A timed read of this empty pipe is a sleep. One of the orders could time out within a line.
 exec 3<> <(:) || exit 1
+# The gate, which the job opens through /proc.
+exec 4<> <(:) || exit 1
 echo ready
 read -r job term_at kill_at || exit 0
 terminated=0 expired=0
 
-# The job stops itself before it runs the command, and goes on only while the lease lasts.
+# The job may run its command once it has its own session, and only while the lease lasts.
 while read_stat "/proc/$job/stat"; do
     read_clock
     if ((now >= term_at)); then
         expire
         kill -s KILL "$job"
         finish
-    elif [[ $state == [Tt] ]]; then
-        kill -s CONT "$job"
+    elif ((session == job)); then
+        echo >&4
         break
     fi
     read -r -t 0.002 -u 3
