@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
@@ -25,8 +26,9 @@ public final class AdminListener implements AutoCloseable {
 
     private final EventLoopGroup loop = Sockets.loops(1, "admin-io");
 
-    /** Owned by the loop. */
-    private int connections;
+    /** Trusts nobody: this port asks for no credentials. */
+    private final ConnectionLimit limit =
+            new ConnectionLimit(MAX_CONNECTIONS, AdminConnection.CLOSED);
 
     /**
      * Binds the port and serves it.
@@ -54,13 +56,11 @@ public final class AdminListener implements AutoCloseable {
     }
 
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
-        if (connections == MAX_CONNECTIONS) {
+        if (!limit.admit(channel, System.nanoTime())) {
             AdminConnection.CLOSED.close(
                     channel, "there are %d already".formatted(MAX_CONNECTIONS));
             return;
         }
-        connections++;
-        channel.closeFuture().addListener(closed -> connections--);
         channel.pipeline()
                 .addLast(
                         tls == null

@@ -43,6 +43,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private final RequestRouter router;
     private final LeaderTime time;
     private final Runnable refusedBusy;
+    private final Runnable identified;
 
     /** Set by the first frame, before any request is routed. */
     private volatile Caller caller = new Caller("", "", "", "");
@@ -63,11 +64,14 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     /**
      * @param refusedBusy run for each request that is refused with BUSY, by any thread
+     * @param identified run when the caller proves to be a user or to have a session, by any thread
      */
-    ClientConnection(RequestRouter router, LeaderTime time, Runnable refusedBusy) {
+    ClientConnection(
+            RequestRouter router, LeaderTime time, Runnable refusedBusy, Runnable identified) {
         this.router = router;
         this.time = time;
         this.refusedBusy = refusedBusy;
+        this.identified = identified;
     }
 
     // -- for any thread
@@ -139,6 +143,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     /** Speaks for that session from now on, and for no other. */
     void attached(SessionId session, SessionLine line) {
+        identified.run();
         Attachment former = attachment;
         attachment = new Attachment(session, line);
         if (former != null && former.line() != line) {
@@ -269,6 +274,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
             version = common;
             Origin origin = Origin.of(ctx.channel());
             caller = Caller.of(origin.address(), origin.certificateName(), hello.login());
+            if (router.isUser(caller)) {
+                identified.run();
+            }
             Response objection = router.objectionTo(caller);
             send(frame.callId(), objection == null ? router.welcome(version) : objection);
             if (objection != null) {

@@ -12,6 +12,7 @@ import io.raftlock.protocol.FramePipeline;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
@@ -44,7 +45,7 @@ public final class ClientListener implements AutoCloseable {
 
     private final int maxConnections;
     private final @Nullable TlsPort tls;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final ConnectionLimit limit;
     private final AtomicInteger refusing = new AtomicInteger();
     private final AtomicLong accepted = new AtomicLong();
     private final AtomicLong refusedBusy = new AtomicLong();
@@ -60,6 +61,7 @@ public final class ClientListener implements AutoCloseable {
     public ClientListener(int maxConnections, @Nullable TlsPort tls) {
         this.maxConnections = maxConnections;
         this.tls = tls;
+        limit = new ConnectionLimit(maxConnections, ClientConnection.CLOSED);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 
@@ -100,7 +102,7 @@ public final class ClientListener implements AutoCloseable {
 
     /** Returns how many connections are open. For any thread. */
     public int openConnections() {
-        return connections.get();
+        return limit.count();
     }
 
     /** Counts all connections since the start, including refused ones. For any thread. */
@@ -129,14 +131,14 @@ public final class ClientListener implements AutoCloseable {
         accepted.incrementAndGet();
         if (to == null) {
             channel.close();
-        } else if (takePlace(connections, maxConnections, channel)) {
+        } else if (limit.admit(channel, nowNanos)) {
             addHandlers(
                     channel,
                     new Backpressure(ClientConnection.CLOSED),
-                    to.connection(refusedBusy::incrementAndGet));
+                    to.connection(refusedBusy::incrementAndGet, () -> limit.trust(channel)));
         } else {
             warnOfLimit(channel, nowNanos);
-            if (takePlace(refusing, MAX_REFUSING, channel)) {
+            if (mayAwaitRefusal(channel)) {
                 addHandlers(
                         channel,
                         new FirstRequestTimeout(),
@@ -148,11 +150,11 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /** Counts the connection until it is closed, unless all places are taken. */
-    private static boolean takePlace(AtomicInteger taken, int places, Channel channel) {
-        if (taken.getAndUpdate(count -> Math.min(count + 1, places)) == places) {
+    private boolean mayAwaitRefusal(Channel channel) {
+        if (refusing.getAndUpdate(count -> Math.min(count + 1, MAX_REFUSING)) == MAX_REFUSING) {
             return false;
         }
-        channel.closeFuture().addListener(closed -> taken.decrementAndGet());
+        channel.closeFuture().addListener(closed -> refusing.decrementAndGet());
         return true;
     }
 

@@ -31,8 +31,8 @@ public final class FrontEnd {
                 new RequestRouter(facts, administration, log, clock, sessions, keepAlives, answers);
     }
 
-    ClientConnection connection(Runnable refusedBusy) {
-        return new ClientConnection(router, time, refusedBusy);
+    ClientConnection connection(Runnable refusedBusy, Runnable identified) {
+        return new ClientConnection(router, time, refusedBusy, identified);
     }
 
     /** Tells a client what concerns it. */

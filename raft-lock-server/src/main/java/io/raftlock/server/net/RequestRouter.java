@@ -99,6 +99,11 @@ public final class RequestRouter {
         return facts.welcome(version);
     }
 
+    /** In a cluster without users, everybody is one. */
+    boolean isUser(Caller caller) {
+        return permissions.user(caller) != null;
+    }
+
     /** Returns why the caller's credentials are wrong, or null. */
     Response.@Nullable Refused objectionTo(Caller caller) {
         return permissions.objectionTo(caller);

@@ -15,7 +15,19 @@ import java.util.concurrent.TimeUnit;
 public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     static final long SECONDS = 10;
 
+    private final Runnable arrived;
     private @Nullable Future<?> timer;
+
+    public FirstRequestTimeout() {
+        this(() -> {});
+    }
+
+    /**
+     * @param arrived run when the first request is there
+     */
+    public FirstRequestTimeout(Runnable arrived) {
+        this.arrived = arrived;
+    }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
@@ -26,6 +38,7 @@ public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object request) {
         ctx.pipeline().remove(this);
+        arrived.run();
         ctx.fireChannelRead(request);
     }
 

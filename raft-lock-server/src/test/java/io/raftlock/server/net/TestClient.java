@@ -46,7 +46,7 @@ final class TestClient {
         channel = new EmbeddedChannel();
         channel.freezeTime();
         FramePipeline.addServerHandlers(channel.pipeline());
-        channel.pipeline().addLast(frontEnd.connection(() -> refusedBusy++));
+        channel.pipeline().addLast(frontEnd.connection(() -> refusedBusy++, () -> {}));
         // The channel was open before it had the handler, unlike one on the network.
         channel.pipeline().fireChannelActive();
     }

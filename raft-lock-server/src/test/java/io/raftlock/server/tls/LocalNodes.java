@@ -47,8 +47,9 @@ public final class LocalNodes implements AutoCloseable {
      * Starts the nodes, and waits for a leader.
      *
      * @param mode the value of tls.mode
+     * @param settings further lines of the configuration
      */
-    public LocalNodes(int size, String mode) throws Exception {
+    public LocalNodes(int size, String mode, String... settings) throws Exception {
         files.write("node", files.node(TrialFiles.TOMORROW));
         LoopbackPorts free = new LoopbackPorts();
         for (int node = 0; node < size; node++) {
@@ -58,7 +59,7 @@ public final class LocalNodes implements AutoCloseable {
         }
         List<FutureTask<RaftLockServer>> starts =
                 IntStream.range(0, size)
-                        .mapToObj(node -> new FutureTask<>(() -> start(node, mode)))
+                        .mapToObj(node -> new FutureTask<>(() -> start(node, mode, settings)))
                         .toList();
         starts.forEach(start -> new Thread(start).start());
         for (FutureTask<RaftLockServer> start : starts) {
@@ -67,12 +68,13 @@ public final class LocalNodes implements AutoCloseable {
         leader();
     }
 
-    private RaftLockServer start(int node, String mode) throws Exception {
+    private RaftLockServer start(int node, String mode, String... settings) throws Exception {
         String yaml =
                 NodeYaml.of(
                         spec(node),
                         IntStream.range(0, ports.size()).mapToObj(this::spec).toList(),
                         List.of(
+                                String.join("\n", settings),
                                 "admin-secret: " + SECRET,
                                 "api-address: %s:%d"
                                         .formatted(RawCaller.HOST, port(node, Port.API)),

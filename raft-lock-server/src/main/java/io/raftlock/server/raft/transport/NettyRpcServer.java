@@ -20,6 +20,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
@@ -58,6 +59,7 @@ public final class NettyRpcServer implements RpcServer {
     private final Introductions introductions;
     private final Map<RaftMessage, RpcProcessor<Message>> processors = new ConcurrentHashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ConnectionLimit limit = new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CLOSED);
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
     private volatile @Nullable Channel listening;
@@ -143,7 +145,7 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     private void admit(Channel channel) {
-        if (connections.size() >= MAX_CONNECTIONS) {
+        if (!limit.admit(channel, System.nanoTime())) {
             CloseOnError.CLOSED.close(channel, "there are %d already".formatted(MAX_CONNECTIONS));
             return;
         }
@@ -152,7 +154,8 @@ public final class NettyRpcServer implements RpcServer {
         Pipelines.addFraming(
                 channel.pipeline(),
                 RaftMessage.Direction.REQUEST,
-                new FirstRequestTimeout(),
+                // Where TLS is required, only the certificate of a node gets that far.
+                new FirstRequestTimeout(() -> limit.trust(channel)),
                 new Backpressure(CloseOnError.CLOSED),
                 new InboundConnection(
                         channel,

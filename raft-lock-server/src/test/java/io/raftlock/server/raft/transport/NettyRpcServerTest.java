@@ -229,7 +229,11 @@ class NettyRpcServerTest {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < NettyRpcServer.MAX_CONNECTIONS; i++) {
-                sockets.add(connect(server));
+                Socket peer = connect(server);
+                sockets.add(peer);
+                // One that has asked nothing could be evicted.
+                send(peer, PING);
+                receive(peer);
             }
             TestCluster.await(
                     Patience.LONG, () -> server.connections() == NettyRpcServer.MAX_CONNECTIONS);
