@@ -116,6 +116,11 @@ final class Browser implements AutoCloseable {
                         List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
+    /** The authority of a test is unknown to the browser. */
+    void acceptAnyCertificate() {
+        devTools("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
+    }
+
     void open(String url) {
         driver.get(url);
     }

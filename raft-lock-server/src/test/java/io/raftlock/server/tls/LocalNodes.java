@@ -139,6 +139,12 @@ public final class LocalNodes implements AutoCloseable {
         return call(port).secured(tls, RawCaller.HOST);
     }
 
+    /** Returns where a node that does not lead serves the API and the console. */
+    public String apiUrlOfAFollower() {
+        return "https://%s:%d"
+                .formatted(RawCaller.HOST, port((leader() + 1) % nodes.size(), Port.API));
+    }
+
     public String[] endpoints() {
         return IntStream.range(0, nodes.size())
                 .mapToObj(node -> spec(node).clientAddress())
@@ -162,13 +168,13 @@ public final class LocalNodes implements AutoCloseable {
      * Adds a user with a certificate, who may acquire the locks under its name. The first one may
      * do everything.
      */
-    void addUser(String name) throws Exception {
+    public void addUser(String name) throws Exception {
         change(new UserChange.Add(name, ""));
         change(new UserChange.Grant(name, new Right(Right.Action.ACQUIRE, name + "/")));
     }
 
     /** Asks again while the leader changes, or does not know yet that all nodes can read users. */
-    void change(UserChange change) throws Exception {
+    public void change(UserChange change) throws Exception {
         SSLContext tls = files.context(files.user("ops"));
         Await.until(
                 "the leader takes " + change,
