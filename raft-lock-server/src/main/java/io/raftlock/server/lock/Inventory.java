@@ -7,6 +7,8 @@ import io.raftlock.protocol.LockSummary;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSummary;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,10 +36,31 @@ public final class Inventory {
         this.access = access;
     }
 
-    /** Fills the scan with the next locks. */
-    public LockScan fill(LockScan scan) {
-        scan.read(locks, sessions);
-        return scan;
+    /** See {@link LockChunks#copyAfter}. */
+    int copyAfter(long sequence, Lock[] next) {
+        return locks.copyAfter(sequence, next);
+    }
+
+    /** Returns null if the session is not open. */
+    @Nullable ClientMetadata clientOf(SessionId id) {
+        Session session = sessions.find(id);
+        return session == null ? null : session.metadata();
+    }
+
+    /** Returns a lock as it is now, or empty if it has left its place in the order of locks. */
+    Optional<LockSummary> current(Lock earlier) {
+        Lock lock = locks.find(earlier.name());
+        if (lock == null || lock.sequence() != earlier.sequence()) {
+            return Optional.empty();
+        }
+        Grant hold = lock.oldestGrant();
+        return Optional.of(row(lock, hold == null ? List.of() : List.of(party(hold))));
+    }
+
+    /** Returns a lock as lists show it: with its oldest holder, and without its waiters. */
+    static LockSummary row(Lock lock, List<LockParty> holder) {
+        return new LockSummary(
+                lock.name(), lock.kind(), holder, lock.holdCount(), List.of(), lock.waiterCount());
     }
 
     /**

@@ -96,6 +96,11 @@ final class Lock {
         return holds == null ? grant : holds.oldest();
     }
 
+    /** Returns the hold of a mutex without a queue, else null. Any thread may read such a lock. */
+    @Nullable Grant uncontendedGrant() {
+        return waiters == null ? grant : null;
+    }
+
     /** Returns how many holds there are. */
     int holdCount() {
         return holds == null ? (grant == null ? 0 : 1) : holds.size();

@@ -26,6 +26,17 @@ final class LockChunk {
         return locks[index];
     }
 
+    /** Copies as many of the locks after this sequence as fit, and returns how many. */
+    int copyAfter(long sequence, Lock[] into, int offset) {
+        int from = 0;
+        while (from < locks.length && locks[from].sequence() <= sequence) {
+            from++;
+        }
+        int count = Math.min(locks.length - from, into.length - offset);
+        System.arraycopy(locks, from, into, offset, count);
+        return count;
+    }
+
     Stream<Lock> stream() {
         return Arrays.stream(locks);
     }

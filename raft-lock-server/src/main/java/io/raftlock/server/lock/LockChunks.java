@@ -103,11 +103,7 @@ final class LockChunks {
         int first = chunks.isEmpty() ? 0 : indexOfChunkWith(sequence);
         for (int at = first; at <= chunks.size() && count < next.length; at++) {
             LockChunk chunk = at < chunks.size() ? chunks.get(at) : new LockChunk(newest);
-            for (int index = 0; index < chunk.size() && count < next.length; index++) {
-                if (chunk.get(index).sequence() > sequence) {
-                    next[count++] = chunk.get(index);
-                }
-            }
+            count += chunk.copyAfter(sequence, next, count);
         }
         return count;
     }

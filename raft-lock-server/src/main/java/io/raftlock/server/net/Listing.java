@@ -14,6 +14,7 @@ import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -41,9 +42,8 @@ record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer read
             return staleCursor();
         }
         Page<LockSummary> page = Page.ofLocks(request.most());
-        LockScan scan = new LockScan(after);
         OptionalLong next =
-                read(inventory -> inventory.fill(scan)).offer(visible(request.prefix()), page::add);
+                LockScan.read(after, this::visit).offer(visible(request.prefix()), page::add);
         return new Response.Locks(clockMillis, page.items(), cursor(start, next));
     }
 
@@ -73,6 +73,14 @@ record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer read
         Predicate<SessionSummary> add = isHidden.or(page::add);
         OptionalLong next = read(inventory -> inventory.sessions(after, silentMillis, add));
         return new Response.Sessions(page.items(), cursor("", next));
+    }
+
+    private void visit(Consumer<Inventory> reader) {
+        read(
+                inventory -> {
+                    reader.accept(inventory);
+                    return true;
+                });
     }
 
     private <T> T read(Function<Inventory, T> reader) {

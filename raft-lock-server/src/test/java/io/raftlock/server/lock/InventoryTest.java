@@ -9,8 +9,10 @@ import io.raftlock.protocol.SessionSummary;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Lists of locks and sessions. */
@@ -21,6 +23,39 @@ class InventoryTest {
 
     private final List<String> names = IntStream.range(0, 3_000).mapToObj(at -> "n" + at).toList();
 
+    private void visit(Consumer<Inventory> reader) {
+        reader.accept(log.machine().inventory());
+    }
+
+    @Test
+    void aPageNamesNoHolderWhoseSessionHasEndedBetweenItsReads() {
+        log.applyEntry(
+                a.acquire("gone"),
+                a.acquire("anew"),
+                a.acquire("passed"),
+                b.acquire("passed"),
+                b.acquire("kept"));
+        Iterator<Runnable> afterEachRead =
+                List.<Runnable>of(
+                                () -> log.applyEntry(a.close(), b.acquire("anew")),
+                                () -> log.apply(b.acquire("kept", 2)))
+                        .iterator();
+        List<LockSummary> listed = new ArrayList<>();
+        LockScan.read(
+                        0,
+                        reader -> {
+                            visit(reader);
+                            afterEachRead.next().run();
+                        })
+                .offer(name -> true, listed::add);
+
+        assertThat(listed).map(lock -> lock.name().value()).containsExactly("passed", "kept");
+        assertThat(listed).map(LockSummary::waiterCount).containsOnly(0);
+        assertThat(listed)
+                .map(lock -> lock.holders().get(0).token())
+                .containsExactly(log.hold("passed").token(), log.hold("kept").token());
+    }
+
     @Test
     void eachLockThatStaysIsListedOnceThoughThoseAtTheCursorGo() {
         log.applyEntry(names.stream().map(a::acquire).toArray(Command[]::new));
@@ -29,9 +64,7 @@ class InventoryTest {
         for (int page = 1; next.isPresent() && page < 100; page++) {
             int end = page * 170;
             next =
-                    log.machine()
-                            .inventory()
-                            .fill(new LockScan(next.getAsLong()))
+                    LockScan.read(next.getAsLong(), this::visit)
                             .offer(
                                     name -> true,
                                     lock -> listed.size() < end && listed.add(lock.name().value()));
@@ -45,11 +78,7 @@ class InventoryTest {
     void aSearchForARarePrefixLooksAtABoundedNumber() {
         log.applyEntry(names.stream().map(a::acquire).toArray(Command[]::new));
         List<LockName> visited = new ArrayList<>();
-        assertThat(
-                        log.machine()
-                                .inventory()
-                                .fill(new LockScan(0))
-                                .offer(name -> !visited.add(name), lock -> true))
+        assertThat(LockScan.read(0, this::visit).offer(name -> !visited.add(name), lock -> true))
                 .isPresent();
         assertThat(visited).hasSize(LockScan.MAX_LOCKS);
     }
