@@ -164,7 +164,7 @@ public record ServerConfig(
     /**
      * Bounds on the load of a node.
      *
-     * @param connections of clients; further ones are closed at once
+     * @param connections of clients; further ones evict a stranger, or are refused
      * @param outstandingCommands in flight; beyond that clients are told to retry later
      * @param lowDiskMib free disk space below which the node gives up leadership; 0 for never
      */

@@ -61,7 +61,7 @@ class FullPortTest {
 
     private RawCaller stranger(Port port) throws IOException {
         RawCaller stranger =
-                new RawCaller(
+                RawCaller.on(
                         new Socket(
                                 RawCaller.HOST,
                                 node.port(0, port),

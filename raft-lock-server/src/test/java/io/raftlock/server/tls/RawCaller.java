@@ -45,7 +45,11 @@ record RawCaller(Socket socket) implements AutoCloseable {
     private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     static RawCaller to(int port) throws IOException {
-        Socket socket = new Socket(HOST, port);
+        return on(new Socket(HOST, port));
+    }
+
+    /** Bounds the reads of a connected socket. */
+    static RawCaller on(Socket socket) throws IOException {
         socket.setSoTimeout(1_000 * Patience.SECONDS);
         socket.setTcpNoDelay(true);
         return new RawCaller(socket);

@@ -154,7 +154,7 @@ public final class NettyRpcServer implements RpcServer {
         Pipelines.addFraming(
                 channel.pipeline(),
                 RaftMessage.Direction.REQUEST,
-                // Where TLS is required, only the certificate of a node gets that far.
+                // Where TLS is required, only a node is still connected after its first request.
                 new FirstRequestTimeout(() -> limit.trust(channel)),
                 new Backpressure(CloseOnError.CLOSED),
                 new InboundConnection(
