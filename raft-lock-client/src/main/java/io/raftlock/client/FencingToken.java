@@ -8,12 +8,10 @@ package io.raftlock.client;
  * know it yet. A new cluster counts from the beginning, and a restored one goes on above all tokens
  * from before.
  *
- * <pre>{@code
- * long token = lock.fencingToken().value();
- * int rows = jdbc.update(
- *         "UPDATE account SET balance = ?, fence = ? WHERE id = ? AND fence <= ?",
- *         balance, token, id, token);
- * }</pre>
+ * <p>The storage must see the token before the holder's first read, and with each write. If it
+ * checks writes alone, an earlier holder can still write between this holder's read and its write,
+ * and that update is lost. See {@link io.raftlock.client.guard.ColumnGuard} and {@link
+ * io.raftlock.client.guard.TableGuard}.
  *
  * @param value the number to store and compare; never negative
  */

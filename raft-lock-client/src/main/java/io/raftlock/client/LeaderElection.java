@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  *
  * <p>If a leader is cut off, its leadership is revoked by the clock of its own process before
  * another candidate can be elected. A process that was paused notices this late; storage that
- * compares fencing tokens is safe from that too.
+ * checks the {@link FencingToken} of reads and writes is safe from that too.
  */
 public interface LeaderElection {
 

@@ -11,7 +11,7 @@ public interface LeaderListener {
      * The candidate has become the leader. This method should return quickly and leave the work to
      * other threads, because {@link #onRevoked} is not called before it has returned.
      *
-     * @param token higher than that of every earlier leader; pass it with each write
+     * @param token higher than that of every earlier leader; pass it with each read and write
      */
     void onElected(FencingToken token);
 
