@@ -48,7 +48,7 @@ public enum RefusalCode {
             case ALREADY_HELD -> ALREADY_HELD;
             case QUEUE_FULL -> QUEUE_FULL;
             case TOO_MANY_SESSIONS -> TOO_MANY_SESSIONS;
-            case LIMIT_REACHED -> LIMIT_REACHED;
+            case LIMIT_REACHED, TOO_MANY_PERMITS -> LIMIT_REACHED;
             case WRONG_KIND -> WRONG_KIND;
             case DEADLOCK -> DEADLOCK;
             case UPGRADE_NOT_ALLOWED -> UPGRADE_NOT_ALLOWED;

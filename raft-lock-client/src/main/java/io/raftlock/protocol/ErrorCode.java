@@ -39,9 +39,11 @@ public enum ErrorCode {
     /** The members or users cannot be changed like that now. The message says why. */
     CHANGE_REFUSED(19),
     /** The cluster keeps as many of these as it can, or a quota is used up. */
-    LIMIT_REACHED(20);
+    LIMIT_REACHED(20),
+    /** The acquire asks for more permits than the semaphore has. Since version 3. */
+    TOO_MANY_PERMITS(21);
 
-    private static final ErrorCode[] BY_CODE = new ErrorCode[21];
+    private static final ErrorCode[] BY_CODE = new ErrorCode[22];
 
     static {
         for (ErrorCode each : values()) {

@@ -5,7 +5,8 @@ package io.raftlock.protocol;
  * of them: all permits of a mutex, one or all of a read-write lock.
  *
  * @param permits that the hold takes
- * @param limit permits that the lock has; the same in all requests for one lock
+ * @param limit permits that the lock has; the same in all requests for one lock. For a semaphore,
+ *     the number that the client declares: after a resize, a hold may take more
  */
 public record LockMode(Kind kind, int permits, int limit) {
     /** More than any lock has holders. */
@@ -27,7 +28,11 @@ public record LockMode(Kind kind, int permits, int limit) {
                     case READ_WRITE ->
                             (permits == 1 || permits == MAX_PERMITS) && limit == MAX_PERMITS;
                     case LATCH -> permits == 1 && limit > 0 && limit <= MAX_PERMITS;
-                    case SEMAPHORE -> permits > 0 && permits <= limit && limit <= MAX_PERMITS;
+                    case SEMAPHORE ->
+                            permits > 0
+                                    && permits <= MAX_PERMITS
+                                    && limit > 0
+                                    && limit <= MAX_PERMITS;
                 };
         if (!isPossible) {
             throw new IllegalArgumentException(

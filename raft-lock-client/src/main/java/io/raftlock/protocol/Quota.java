@@ -54,7 +54,11 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
         /** Acquires that wait in a queue. */
         WAITERS(4),
         /** Acquires on their way through the log. For clients only. */
-        REQUESTS(5);
+        REQUESTS(5),
+        /** Latches that the cluster stores. Since version 3. */
+        LATCHES(6),
+        /** Semaphores whose number of permits was set by a resize. Since version 3. */
+        SEMAPHORES(7);
 
         private final int code;
 

@@ -372,7 +372,8 @@ class GoldenFramesTest {
                         "17 DEADLOCK",
                         "18 UPGRADE_NOT_ALLOWED",
                         "19 CHANGE_REFUSED",
-                        "20 LIMIT_REACHED");
+                        "20 LIMIT_REACHED",
+                        "21 TOO_MANY_PERMITS");
     }
 
     @Test

@@ -87,6 +87,7 @@ final class ApiError extends RuntimeException {
                     WRONG_KIND,
                     DEADLOCK,
                     UPGRADE_NOT_ALLOWED,
+                    TOO_MANY_PERMITS,
                     CHANGE_REFUSED ->
                     409;
             case SESSION_EXPIRED -> 410;

@@ -35,7 +35,7 @@ final class Usage {
             case SESSIONS -> sessions;
             case LOCKS -> locks;
             case WAITERS -> waiters;
-            case CONNECTIONS, REQUESTS -> 0;
+            case CONNECTIONS, REQUESTS, LATCHES, SEMAPHORES -> 0;
         };
     }
 }

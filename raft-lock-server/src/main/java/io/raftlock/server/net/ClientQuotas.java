@@ -131,7 +131,7 @@ final class ClientQuotas {
         return switch (quota.resource()) {
             case CONNECTIONS -> client.connections;
             case REQUESTS -> client.requests.get();
-            case SESSIONS, LOCKS, WAITERS -> 0;
+            case SESSIONS, LOCKS, WAITERS, LATCHES, SEMAPHORES -> 0;
         };
     }
 }

@@ -67,6 +67,7 @@ final class RefusalText {
             case DEADLOCK -> "waiting would close a cycle of owners that wait for each other";
             case UPGRADE_NOT_ALLOWED -> "a reader cannot become the writer";
             case LIMIT_REACHED -> "the cluster keeps as many of these as it can";
+            case TOO_MANY_PERMITS -> "the semaphore has fewer permits than the acquire asks for";
             case CHANGE_REFUSED -> "the members cannot be changed like that now";
         };
     }
