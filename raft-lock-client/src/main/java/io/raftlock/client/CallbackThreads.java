@@ -81,7 +81,7 @@ final class CallbackThreads implements Executor {
     /**
      * Queues all tasks before it wakes a runner, which would otherwise run dry between two of them.
      */
-    void executeAll(List<Runnable> tasks) {
+    void executeAll(List<? extends Runnable> tasks) {
         waiting.addAll(tasks);
         serveWaiting();
         if (tasks.size() > 1) {

@@ -15,26 +15,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Runs user code, never on the loop, and logs what it throws. For use by any thread.
  *
  * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
- * blocked callbacks do not delay the others.
+ * blocked callbacks do not delay the others. Starting thousands of them takes seconds, so events of
+ * the session and of elections have threads of their own.
  */
 final class Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
     private final Loop loop;
     private final CallbackThreads ownThreads;
-    private final Executor executor;
+    private final CallbackThreads eventThreads;
+    private final @Nullable Executor usersExecutor;
 
     /** What the loop has yet to hand over. Owned by the loop. */
-    private List<Runnable> gathered = new ArrayList<>();
+    private List<Guarded> gathered = new ArrayList<>();
 
     Callbacks(Loop loop, String threadName, @Nullable Executor usersExecutor) {
         this.loop = loop;
         ownThreads = new CallbackThreads(task -> ClientThreads.daemon(threadName, task));
-        executor = usersExecutor == null ? ownThreads : usersExecutor;
+        eventThreads =
+                new CallbackThreads(task -> ClientThreads.daemon(threadName + "-event", task));
+        this.usersExecutor = usersExecutor;
     }
 
     void run(Runnable usersCode) {
-        Runnable guarded = new Guarded(usersCode);
+        Guarded guarded = new Guarded(usersCode, ownThreads);
         if (loop.inLoop()) {
             handOverLater(guarded);
         } else {
@@ -42,11 +46,21 @@ final class Callbacks {
         }
     }
 
+    /** Runs a listener of the session or of an election, ahead of other callbacks. */
+    void runEvent(Runnable usersCode) {
+        handOver(new Guarded(usersCode, eventThreads));
+    }
+
+    /** Runs the client's own code that may block, whatever other callbacks do. */
+    void runOnOwnThread(Runnable task) {
+        eventThreads.execute(task);
+    }
+
     /**
      * Hands over after the loop has read all input. Answers arrive together: handed over one by
      * one, each would wake a thread.
      */
-    private void handOverLater(Runnable guarded) {
+    private void handOverLater(Guarded guarded) {
         gathered.add(guarded);
         if (gathered.size() == 1) {
             try {
@@ -58,21 +72,22 @@ final class Callbacks {
     }
 
     private void handOverGathered() {
-        List<Runnable> batch = gathered;
+        List<Guarded> batch = gathered;
         gathered = new ArrayList<>();
-        if (executor == ownThreads) {
+        if (usersExecutor == null) {
             ownThreads.executeAll(batch);
         } else {
             batch.forEach(this::handOver);
         }
     }
 
-    private void handOver(Runnable guarded) {
+    private void handOver(Guarded guarded) {
+        Executor executor = usersExecutor == null ? guarded.threads : usersExecutor;
         try {
             executor.execute(guarded);
             if (executor instanceof ExecutorService service && service.isShutdown()) {
                 // Some executors silently drop tasks after their shutdown.
-                ownThreads.execute(guarded);
+                guarded.threads.execute(guarded);
             }
         } catch (RuntimeException | Error refused) {
             // The user's executor is full, shut down, or has no thread: futures must still
@@ -80,7 +95,7 @@ final class Callbacks {
             LOG.debug(
                     "the callback executor refused a task, which now runs on a thread of the client",
                     refused);
-            ownThreads.execute(guarded);
+            guarded.threads.execute(guarded);
         }
     }
 
@@ -91,16 +106,21 @@ final class Callbacks {
      */
     private final class Guarded implements Runnable {
         private final Runnable usersCode;
+
+        /** Where it runs if not on the user's executor. */
+        private final CallbackThreads threads;
+
         private final AtomicBoolean started = new AtomicBoolean();
 
-        Guarded(Runnable usersCode) {
+        Guarded(Runnable usersCode, CallbackThreads threads) {
+            this.threads = threads;
             this.usersCode = usersCode;
         }
 
         @Override
         public void run() {
             if (loop.inLoop()) {
-                ownThreads.execute(this);
+                threads.execute(this);
                 return;
             }
             if (!started.compareAndSet(false, true)) {
@@ -119,5 +139,6 @@ final class Callbacks {
     /** The client is closed: its own threads end as soon as they are idle. */
     void shutDown() {
         ownThreads.shutDown();
+        eventThreads.shutDown();
     }
 }

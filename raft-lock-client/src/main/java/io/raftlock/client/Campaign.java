@@ -7,21 +7,20 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One candidate, on a thread of its own: it waits for the lock of the election, calls the listener,
- * and watches the lease while it is the leader. So neither the loop nor another callback can delay
- * a revocation. Other threads may query its state and make it resign.
+ * One candidate, on a thread of its own: it waits for the lock of the election, and serves a term
+ * whenever it gets it. So no other callback can delay an election or a revocation. Other threads
+ * may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final DistributedLock lock;
+    private final ClusterLock lock;
     private final AcquireOptions options;
-    private final LeaderListener listener;
+    private final Role role;
     private final Loop loop;
     private final Callbacks callbacks;
 
@@ -29,7 +28,7 @@ final class Campaign implements Candidate, Runnable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private volatile @Nullable Thread thread;
-    private volatile @Nullable LockGrant leading;
+    private volatile @Nullable Term leading;
 
     // Guarded by this.
     private boolean hasResigned;
@@ -37,15 +36,10 @@ final class Campaign implements Candidate, Runnable {
     /** Ends what the candidate's thread waits for. */
     private Runnable wake = () -> {};
 
-    Campaign(
-            DistributedLock lock,
-            AcquireOptions options,
-            LeaderListener listener,
-            Loop loop,
-            Callbacks callbacks) {
+    Campaign(ClusterLock lock, AcquireOptions options, Role role, Loop loop, Callbacks callbacks) {
         this.lock = lock;
         this.options = options.whenUnavailable(UnavailablePolicy.WAIT).patient();
-        this.listener = listener;
+        this.role = role;
         this.loop = loop;
         this.callbacks = callbacks;
     }
@@ -64,23 +58,22 @@ final class Campaign implements Candidate, Runnable {
 
     private void campaign() {
         try {
-            LockGrant grant = acquire();
-            try {
-                lead(grant);
-            } finally {
-                grant.close();
+            long pauseNanos;
+            try (HeldGrant grant = acquire()) {
+                pauseNanos = lead(grant);
             }
+            pause(pauseNanos);
         } catch (CancellationException | SessionExpiredException | LockLostException lost) {
             LOG.debug("a candidate of \"{}\" has to campaign again", lock.name(), lost);
         } catch (RuntimeException failure) {
             if (!hasResigned()) {
                 LOG.warn("a candidate of \"{}\" campaigns again in 1 s", lock.name(), failure);
-                pause();
+                pause(PAUSE_NANOS);
             }
         }
     }
 
-    private LockGrant acquire() {
+    private HeldGrant acquire() {
         if (!wakeBy(Thread.currentThread()::interrupt)) {
             throw new CancellationException("the candidate has resigned");
         }
@@ -93,36 +86,24 @@ final class Campaign implements Candidate, Runnable {
         }
     }
 
-    private void lead(LockGrant grant) {
-        CallPromise<Boolean> over = CallPromise.forThisThread();
-        CompletionStage<Void> unused = grant.lost().thenRun(() -> over.complete(true));
-        unused = grant.releaseRequested().thenRun(() -> over.complete(true));
-        if (!wakeBy(() -> over.complete(true)) || !grant.isHeld()) {
-            return;
+    /** Returns the pause before the next campaign, in nanoseconds. */
+    private long lead(HeldGrant grant) {
+        Term term = Term.begin(grant, callbacks);
+        if (!wakeBy(term::end) || term.isOver()) {
+            return 0;
         }
-        leading = grant;
-        notifyListener(() -> listener.onElected(grant.token()));
-        while (!over.isSettled() && grant.isHeld()) {
-            // Each confirmation of the session prolongs the lease.
-            over.await(loop, loop.nanoTime() + grant.remaining().toNanos());
+        leading = term;
+        try {
+            return role.serve(term, lock.name(), loop);
+        } finally {
+            leading = null;
         }
-        leading = null;
-        notifyListener(listener::onRevoked);
     }
 
-    private void pause() {
+    private void pause(long nanos) {
         CallPromise<Boolean> over = CallPromise.forThisThread();
         if (wakeBy(() -> over.complete(true))) {
-            over.await(loop, loop.nanoTime() + PAUSE_NANOS);
-        }
-    }
-
-    private void notifyListener(Runnable event) {
-        try {
-            event.run();
-        } catch (Throwable thrown) {
-            // Throwable, because some languages throw checked exceptions without declaring them.
-            LOG.warn("the listener of a candidate of \"{}\" threw", lock.name(), thrown);
+            over.await(loop, loop.nanoTime() + nanos);
         }
     }
 
@@ -156,19 +137,23 @@ final class Campaign implements Candidate, Runnable {
 
     @Override
     public Optional<FencingToken> token() {
-        return Optional.ofNullable(leading).filter(LockGrant::isHeld).map(LockGrant::token);
+        return Optional.ofNullable(leading).flatMap(Term::token);
     }
 
     @Override
     public void resign() {
         startResigning();
-        end().ifPresent(CompletableFuture::join);
+        if (Thread.currentThread() != thread && !JvmExit.await(ended, loop)) {
+            LOG.warn(
+                    "the JVM is shutting down and a candidate of \"{}\" has not stopped; no longer waiting for it",
+                    lock.name());
+        }
     }
 
     @Override
     public CompletableFuture<Void> resignAsync() {
         startResigning();
-        return ended.thenRunAsync(() -> {}, callbacks::run);
+        return ended.thenRunAsync(() -> {}, callbacks::runEvent);
     }
 
     @Override

@@ -20,9 +20,13 @@ public interface Candidate extends AutoCloseable {
 
     /**
      * Ends the candidacy. If the candidate is the leader, {@link LeaderListener#onRevoked} is
-     * called first, and then the next candidate can be elected. Waits until both are done, unless
-     * the listener itself calls this method. Not interruptible; the interrupt flag stays set. A
-     * second call has no further effect.
+     * called first, or its {@link LeaderTask} is interrupted; when that has returned, the next
+     * candidate can be elected. Waits until then, unless the listener or task itself calls this
+     * method. Not interruptible; the interrupt flag stays set. A second call has no further effect.
+     *
+     * <p>Once the JVM is shutting down, it waits for at most five seconds, because a listener that
+     * calls {@link System#exit} never returns. The lock then stays held until the client is closed
+     * or its session expires.
      */
     void resign();
 

@@ -5,11 +5,12 @@ import io.raftlock.protocol.LockName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The users' view of an election. */
-record ClusterElection(LockName lockName, DistributedLock lock, Calls calls, Elections elections)
+record ClusterElection(LockName lockName, ClusterLock lock, Calls calls, Elections elections)
         implements LeaderElection {
 
     @Override
@@ -21,7 +22,14 @@ record ClusterElection(LockName lockName, DistributedLock lock, Calls calls, Ele
     public Candidate campaign(LeaderListener listener, AcquireOptions options) {
         Objects.requireNonNull(listener, "listener");
         Objects.requireNonNull(options, "options");
-        return elections.campaign(lock, options, listener);
+        return elections.campaign(lock, options, new Role.Listening(listener));
+    }
+
+    @Override
+    public Candidate lead(LeaderTask task, AcquireOptions options) {
+        Objects.requireNonNull(task, "task");
+        Objects.requireNonNull(options, "options");
+        return elections.campaign(lock, options, new Role.Working(task, new SplittableRandom()));
     }
 
     @Override

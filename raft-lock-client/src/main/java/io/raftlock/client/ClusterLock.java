@@ -117,7 +117,7 @@ final class ClusterLock implements DistributedLock {
     }
 
     @Override
-    public LockGrant acquire(AcquireOptions options) {
+    public HeldGrant acquire(AcquireOptions options) {
         try {
             requireNotInterrupted();
             return new HeldGrant(calls.acquireInterruptibly(specOfGrant(options)), calls.holds());

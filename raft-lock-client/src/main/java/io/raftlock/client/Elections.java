@@ -30,8 +30,8 @@ final class Elections {
     }
 
     /** Starts a candidate's thread. */
-    Candidate campaign(DistributedLock lock, AcquireOptions options, LeaderListener listener) {
-        Campaign campaign = new Campaign(lock, options, listener, loop, callbacks);
+    Candidate campaign(ClusterLock lock, AcquireOptions options, Role role) {
+        Campaign campaign = new Campaign(lock, options, role, loop, callbacks);
         Thread thread =
                 ClientThreads.daemon(
                         threadName + "-election",

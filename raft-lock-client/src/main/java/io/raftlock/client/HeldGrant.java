@@ -93,6 +93,11 @@ final class HeldGrant implements LockGrant {
         return hold.releaseRequested();
     }
 
+    /** See {@link Hold#whenRevoked}. */
+    void whenRevoked(Runnable watcher) {
+        hold.whenRevoked(watcher);
+    }
+
     @Override
     public void release() {
         // Checked first: a call that is refused here has released nothing, and can be repeated on

@@ -44,8 +44,10 @@ final class Hold {
     private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
     private Loop.Timer timer = Loop.Timer.NONE;
 
-    /** When the time that an operator has left is over, or null. Owned by the loop. */
-    private @Nullable Long forcedEndNanos;
+    /** When the time that an operator has left is over, or null. Written by the loop. */
+    private volatile @Nullable Long forcedEndNanos;
+
+    private volatile Runnable whenRevoked = () -> {};
 
     // Set before anybody has the hold.
     private ClientMetrics metrics = ClientMetrics.NONE;
@@ -288,6 +290,17 @@ final class Hold {
         return releaseRequested.minimalCompletionStage();
     }
 
+    /**
+     * Sets what runs, at least once, when the hold is lost or an operator frees the lock. It runs
+     * on the loop, ahead of all callbacks, and must not block.
+     */
+    void whenRevoked(Runnable watcher) {
+        whenRevoked = watcher;
+        if (forcedEndNanos != null || !isHeld()) {
+            watcher.run();
+        }
+    }
+
     /** An operator frees the lock: the hold ends at that time at the latest. Loop thread. */
     void force(long endNanos, String reason, Callbacks callbacks) {
         if (forcedEndNanos != null && endNanos - forcedEndNanos >= 0) {
@@ -295,6 +308,7 @@ final class Hold {
         }
         boolean isFirst = forcedEndNanos == null;
         forcedEndNanos = endNanos;
+        whenRevoked.run();
         if (setDeadline(deadlineNanos()) && isFirst) {
             LOG.warn(
                     "an operator frees the lock \"{}\"{}; release it within {} ms, or it is lost",
@@ -321,6 +335,7 @@ final class Hold {
         timer.cancel();
         LossReason first = end(new State.Over(reason)).lost;
         if (first != null) {
+            whenRevoked.run();
             callbacks.run(() -> lost.complete(first));
         }
     }
@@ -364,9 +379,9 @@ final class Hold {
 
     /** No extension reaches beyond the time that an operator has left. */
     private State.Held heldUntil(@Nullable Long deadlineNanos) {
-        return forcedEndNanos != null
-                        && (deadlineNanos == null || forcedEndNanos - deadlineNanos <= 0)
-                ? new State.Held(forcedEndNanos, LossReason.FORCED)
+        Long forcedEnd = forcedEndNanos;
+        return forcedEnd != null && (deadlineNanos == null || forcedEnd - deadlineNanos <= 0)
+                ? new State.Held(forcedEnd, LossReason.FORCED)
                 : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED);
     }
 

@@ -47,6 +47,30 @@ public interface LeaderElection {
      */
     Candidate campaign(LeaderListener listener, AcquireOptions options);
 
+    /** Starts a candidate that runs a task, as {@link #lead(LeaderTask, AcquireOptions)} does. */
+    default Candidate lead(LeaderTask task) {
+        return lead(task, AcquireOptions.defaults());
+    }
+
+    /**
+     * Starts a candidate that runs the task each time it is elected, and returns at once. The
+     * candidate leads only while the task runs:
+     *
+     * <ul>
+     *   <li>If the leadership is lost or the candidate resigns, the task is interrupted.
+     *   <li>When the task returns or throws, the candidate steps down. It campaigns again after a
+     *       pause of up to a second. That limit doubles, up to 30 seconds, each time the task ends
+     *       by itself in less than 30 seconds.
+     * </ul>
+     *
+     * @param task runs on the candidate's own thread
+     * @param options as for {@link #campaign(LeaderListener, AcquireOptions)}
+     * @throws IllegalStateException if the client is closed
+     */
+    default Candidate lead(LeaderTask task, AcquireOptions options) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement lead");
+    }
+
     /**
      * Asks the cluster for the leader, as {@link RaftLockClient#describe} does.
      *

@@ -8,8 +8,9 @@ package io.raftlock.client;
 public interface LeaderListener {
 
     /**
-     * The candidate has become the leader. This method should return quickly and leave the work to
-     * other threads, because {@link #onRevoked} is not called before it has returned.
+     * The candidate has become the leader. It stays the leader when this method returns or throws;
+     * {@link LeaderElection#lead} steps down instead. If the leadership ends while this method
+     * runs, its thread is interrupted, and {@link #onRevoked} is called once it has returned.
      *
      * @param token higher than that of every earlier leader; pass it with each read and write
      */

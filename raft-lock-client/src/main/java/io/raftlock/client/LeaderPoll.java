@@ -72,7 +72,7 @@ final class LeaderPoll implements LeaderElection.Observation {
         }
         hasReported = true;
         reported = token;
-        callbacks.run(
+        callbacks.runEvent(
                 () -> {
                     try {
                         observer.accept(leader);

@@ -88,11 +88,11 @@ public final class RaftLockClient implements AutoCloseable {
         return newLock(Arguments.lockName(name), LockMode.MUTEX);
     }
 
-    private DistributedLock newLock(LockName name, LockMode mode) {
+    private ClusterLock newLock(LockName name, LockMode mode) {
         return newLock(new LockKey(name, mode));
     }
 
-    private DistributedLock newLock(LockKey key) {
+    private ClusterLock newLock(LockKey key) {
         return new ClusterLock(key, calls, threadOwners, ownerNumbers);
     }
 
@@ -207,7 +207,8 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public LeaderElection election(String name) {
-        return new ClusterElection(Arguments.lockName(name), lock(name), calls, elections);
+        LockName valid = Arguments.lockName(name);
+        return new ClusterElection(valid, newLock(valid, LockMode.MUTEX), calls, elections);
     }
 
     /**
@@ -304,9 +305,9 @@ public final class RaftLockClient implements AutoCloseable {
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
      * session expires. Calls that wait, and all later ones, fail with {@link
      * IllegalStateException}. Grants that are held are lost with {@link LossReason#CLIENT_CLOSED};
-     * {@link #close(Duration)} waits for them. Candidates resign; their listeners have one second
-     * to return before others can be elected. Not interruptible; the interrupt flag stays set. A
-     * second call does nothing.
+     * {@link #close(Duration)} waits for them. Candidates resign; their listeners and tasks have
+     * one second to return before others can be elected. Call {@link Candidate#resign} first to
+     * wait for them. Not interruptible; the interrupt flag stays set. A second call does nothing.
      */
     @Override
     public void close() {
@@ -487,6 +488,10 @@ public final class RaftLockClient implements AutoCloseable {
          * <p>Tasks on the executor may call methods that block, and may wait for the future of an
          * acquire. Stages made from that future, and the future of a release, complete on the
          * executor: a task that waits for them needs another thread of it.
+         *
+         * <p>By default, session listeners and election observers have threads apart from all other
+         * callbacks. An executor gets their events first, but they wait if all its threads are
+         * blocked. Candidates never use it.
          *
          * @param executor is not shut down by the client; must not drop tasks silently
          */

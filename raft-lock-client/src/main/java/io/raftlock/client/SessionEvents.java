@@ -78,7 +78,7 @@ final class SessionEvents {
             }
             events.add(event);
             if (waiting.getAndIncrement() == 0) {
-                callbacks.run(this::deliverAll);
+                callbacks.runEvent(this::deliverAll);
             }
         }
 

@@ -10,6 +10,7 @@ import io.raftlock.protocol.SessionId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Candidates, of whom one leads at a time. */
 class LeaderElectionTest extends SimulatedClient {
@@ -158,6 +160,58 @@ class LeaderElectionTest extends SimulatedClient {
         assertThat(first.events).containsExactly("elected", "revoked");
         assertThat(second.events).containsExactly("elected");
         assertThat(second.campaign.isLeader()).isTrue();
+    }
+
+    /** Starts a candidate that leads for as long as the task runs. */
+    private SimulatedCandidate worker(LeaderTask task) throws InterruptedException {
+        SimulatedCandidate added =
+                new SimulatedCandidate(
+                        client,
+                        "k",
+                        loop,
+                        AcquireOptions.defaults(),
+                        unused -> new Role.Working(task, new Random(1)));
+        candidates.add(added);
+        run(Duration.ofMillis(100));
+        return added;
+    }
+
+    @Test
+    void aLeaderWhoseTaskThrowsStepsDown() throws Exception {
+        SimulatedCandidate failing =
+                worker(
+                        token -> {
+                            throw new IOException("thrown by a test");
+                        });
+        assertThat(cluster.count(Request.Release.class)).isOne();
+        assertThat(failing.campaign.isLeader()).isFalse();
+        assertThat(candidate().leads).isTrue();
+        run(Duration.ofSeconds(1));
+        assertThat(cluster.waiters("k")).as("campaigns again").isOne();
+    }
+
+    @Test
+    void thePausesOfATaskThatEndsEarlyGrowUntilItRunsForLong() throws Exception {
+        List<Long> starts = new ArrayList<>();
+        worker(
+                token -> {
+                    starts.add(loop.nanoTime());
+                    if (starts.size() == 8) {
+                        CallPromise.forThisThread()
+                                .await(loop, loop.nanoTime() + Duration.ofSeconds(30).toNanos());
+                    }
+                });
+        run(Duration.ofSeconds(125));
+        List<Long> gapsMillis =
+                IntStream.range(1, 9)
+                        .mapToObj(at -> (starts.get(at) - starts.get(at - 1)) / 1_000_000)
+                        .toList();
+        long[] longestMillis = {1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000};
+        for (int at = 0; at < longestMillis.length; at++) {
+            assertThat(gapsMillis.get(at))
+                    .isBetween(longestMillis[at] / 2, longestMillis[at] + 100);
+        }
+        assertThat(gapsMillis.get(7)).isBetween(30_500L, 31_100L);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 
 /** A candidate with a client and a thread of its own, under the virtual clock of the test. */
 final class SimulatedCandidate implements LeaderListener, AutoCloseable {
@@ -27,12 +28,25 @@ final class SimulatedCandidate implements LeaderListener, AutoCloseable {
     SimulatedCandidate(
             RaftLockClient client, String name, SimulatedLoop loop, AcquireOptions options)
             throws InterruptedException {
+        this(client, name, loop, options, Role.Listening::new);
+    }
+
+    /**
+     * @param role makes what the candidate does as the leader
+     */
+    SimulatedCandidate(
+            RaftLockClient client,
+            String name,
+            SimulatedLoop loop,
+            AcquireOptions options,
+            Function<LeaderListener, Role> role)
+            throws InterruptedException {
         this.client = client;
         campaign =
                 new Campaign(
-                        client.lock(name),
+                        (ClusterLock) client.lock(name),
                         options,
-                        this,
+                        role.apply(this),
                         loop,
                         new Callbacks(loop, "test", loop.callbackExecutor()));
         thread = new Caller(loop);
