@@ -224,8 +224,7 @@ final class LockCodec {
                 in.readLong());
     }
 
-    private static void writeNumbers(
-            ByteBuf out, SessionId session, long number, long answeredUpTo) {
+    static void writeNumbers(ByteBuf out, SessionId session, long number, long answeredUpTo) {
         out.writeLong(session.value());
         out.writeLong(number);
         out.writeLong(answeredUpTo);

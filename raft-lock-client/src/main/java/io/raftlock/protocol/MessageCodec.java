@@ -58,6 +58,15 @@ public final class MessageCodec {
                     OperatorCodec.write(out, (Request.TransferLeadership) request);
             case SET_QUOTA -> OperatorCodec.write(out, (Request.SetQuota) request);
             case LIST_QUOTAS -> OperatorCodec.write(out, (Request.ListQuotas) request);
+            case COUNT_DOWN_WITH_LIFETIME ->
+                    StoredCodec.write(out, (Request.CountDownWithLifetime) request);
+            case RESIZE_WITH_LIFETIME ->
+                    StoredCodec.write(out, (Request.ResizeWithLifetime) request);
+            case DELETE -> StoredCodec.write(out, (Request.Delete) request);
+            case LIST_STORED -> StoredCodec.write(out, (Request.ListStored) request);
+            case FORCE_DELETE -> StoredCodec.write(out, (Request.ForceDelete) request);
+            case FORCE_RELEASE_OF_SESSION ->
+                    OperatorCodec.write(out, (Request.ForceReleaseOfSession) request);
             case STATUS, MEMBERS, DESCRIBE_EXPOSURE, DESCRIBE_MEMBERSHIP -> {}
         }
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
@@ -129,6 +138,9 @@ public final class MessageCodec {
             case WAITS -> OperatorCodec.write(out, (Response.Waits) response);
             case QUOTAS -> OperatorCodec.write(out, (Response.Quotas) response);
             case EXPOSURE -> FieldCodec.writeText(out, ((Response.Exposure) response).text());
+            case WAIT_REFUSED -> write(out, (Response.WaitRefused) response);
+            case STORED -> StoredCodec.write(out, (Response.Stored) response);
+            case DELETED -> out.writeInt(((Response.Deleted) response).count());
             case SESSION_CLOSED, CANCELLED, RELEASED, LOCK_FREE, DONE -> {}
         }
         ClientAddresses members = frame.members();
@@ -211,6 +223,12 @@ public final class MessageCodec {
             case TRANSFER_LEADERSHIP -> OperatorCodec.readTransferLeadership(in);
             case SET_QUOTA -> OperatorCodec.readSetQuota(in);
             case LIST_QUOTAS -> OperatorCodec.readListQuotas(in);
+            case COUNT_DOWN_WITH_LIFETIME -> StoredCodec.readCountDown(in);
+            case RESIZE_WITH_LIFETIME -> StoredCodec.readResize(in);
+            case DELETE -> StoredCodec.readDelete(in);
+            case LIST_STORED -> StoredCodec.readListStored(in);
+            case FORCE_DELETE -> StoredCodec.readForceDelete(in);
+            case FORCE_RELEASE_OF_SESSION -> OperatorCodec.readForceReleaseOfSession(in);
         };
     }
 
@@ -231,10 +249,10 @@ public final class MessageCodec {
             case QUEUED -> new Response.Queued(in.readInt());
             case CANCELLED -> new Response.Cancelled();
             case RELEASED -> new Response.Released();
-            case REFUSED ->
-                    new Response.Refused(
-                            ErrorCode.of(in.readUnsignedByte()),
-                            FieldCodec.readText(in, MAX_METADATA_BYTES));
+            case REFUSED -> readRefused(in);
+            case WAIT_REFUSED -> new Response.WaitRefused(in.readLong(), readRefused(in));
+            case STORED -> StoredCodec.readStored(in);
+            case DELETED -> new Response.Deleted(in.readInt());
             case NOT_LEADER -> new Response.NotLeader(FieldCodec.readText(in, MAX_METADATA_BYTES));
             case UNKNOWN -> new Response.Unknown(FieldCodec.readText(in, MAX_METADATA_BYTES));
             case SESSION_ENDED ->
@@ -385,6 +403,15 @@ public final class MessageCodec {
     private static void write(ByteBuf out, Response.Refused refused) {
         out.writeByte(refused.code().code());
         FieldCodec.writeText(out, refused.message(), MAX_METADATA_BYTES);
+    }
+
+    private static Response.Refused readRefused(ByteBuf in) {
+        return new Response.Refused(ErrorCode.of(in.readUnsignedByte()), FieldCodec.readText(in));
+    }
+
+    private static void write(ByteBuf out, Response.WaitRefused refused) {
+        out.writeLong(refused.number());
+        write(out, refused.why());
     }
 
     private static void write(ByteBuf out, Response.SessionEnded ended) {

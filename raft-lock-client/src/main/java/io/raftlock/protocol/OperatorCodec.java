@@ -73,6 +73,16 @@ final class OperatorCodec {
                 readText(in), FieldCodec.readName(in), in.readLong(), in.readLong(), readText(in));
     }
 
+    static void write(ByteBuf out, Request.ForceReleaseOfSession request) {
+        write(out, request.release());
+        out.writeLong(request.session().value());
+    }
+
+    static Request.ForceReleaseOfSession readForceReleaseOfSession(ByteBuf in) {
+        return new Request.ForceReleaseOfSession(
+                readForceRelease(in), MessageCodec.readSession(in));
+    }
+
     static void write(ByteBuf out, Request.EndSession request) {
         writeText(out, request.secret());
         out.writeLong(request.session().value());

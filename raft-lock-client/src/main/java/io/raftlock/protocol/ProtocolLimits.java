@@ -5,8 +5,8 @@ public final class ProtocolLimits {
     /** The lowest version that clients and nodes speak. */
     public static final int VERSION = 1;
 
-    /** The highest version that clients and nodes speak. The first one with optional fields. */
-    public static final int NEWEST_VERSION = 2;
+    /** The highest version that clients and nodes speak. */
+    public static final int NEWEST_VERSION = 3;
 
     /**
      * The only lock group. Requests name one so that locks can be spread over several groups later.
@@ -43,6 +43,9 @@ public final class ProtocolLimits {
 
     /** Locks of a set. */
     public static final int MAX_LOCKS_IN_SET = 32;
+
+    /** Names in one {@link Request.ForceDelete}, so that the longest fit into a frame. */
+    public static final int MAX_NAMES_PER_DELETE = 100;
 
     public static final long MIN_SESSION_TTL_MILLIS = 500;
     public static final long MAX_SESSION_TTL_MILLIS = 24L * 60 * 60 * 1000;

@@ -49,21 +49,32 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
         CONNECTIONS(1),
         /** For clients only. */
         SESSIONS(2),
-        /** Locks that are held or awaited. */
+        /** Locks that are held, awaited or reserved. */
         LOCKS(3),
         /** Acquires that wait in a queue. */
         WAITERS(4),
         /** Acquires on their way through the log. For clients only. */
         REQUESTS(5),
         /** Latches that the cluster stores. Since version 3. */
-        LATCHES(6),
+        LATCHES(6, 3),
         /** Semaphores whose number of permits was set by a resize. Since version 3. */
-        SEMAPHORES(7);
+        SEMAPHORES(7, 3);
 
         private final int code;
+        private final int version;
 
         Resource(int code) {
+            this(code, 2);
+        }
+
+        Resource(int code, int version) {
             this.code = code;
+            this.version = version;
+        }
+
+        /** The first version of the protocol that has this resource. */
+        public int version() {
+            return version;
         }
 
         public int code() {

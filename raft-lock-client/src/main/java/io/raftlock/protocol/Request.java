@@ -88,6 +88,11 @@ public sealed interface Request {
         public Kind kind() {
             return lock.isPlain() ? Kind.ACQUIRE : Kind.ACQUIRE_WITH_OPTIONS;
         }
+
+        @Override
+        public int requiredVersion() {
+            return lock.mode().permits() > lock.mode().limit() ? 3 : kind().version();
+        }
     }
 
     /** Cancels the acquire with that number, whether it waits, holds, or has yet to arrive. */
@@ -434,6 +439,11 @@ public sealed interface Request {
         public Kind kind() {
             return Kind.SET_QUOTA;
         }
+
+        @Override
+        public int requiredVersion() {
+            return quota.resource().version();
+        }
     }
 
     /**
@@ -455,6 +465,107 @@ public sealed interface Request {
         @Override
         public Kind kind() {
             return Kind.DESCRIBE_EXPOSURE;
+        }
+    }
+
+    /**
+     * A {@link CountDown} that also sets when the cluster deletes the latch. Since version 3.
+     *
+     * @param lifetimeMillis from when the request takes effect; 0 leaves the end as it is
+     */
+    record CountDownWithLifetime(
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            int count,
+            int by,
+            long lifetimeMillis)
+            implements Numbered {
+        @Override
+        public Kind kind() {
+            return Kind.COUNT_DOWN_WITH_LIFETIME;
+        }
+    }
+
+    /**
+     * A {@link ResizeSemaphore} that also sets when the cluster forgets the number. Since version
+     * 3.
+     *
+     * @param lifetimeMillis from when the request takes effect; 0 leaves the end as it is
+     */
+    record ResizeWithLifetime(
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            int permits,
+            long lifetimeMillis)
+            implements Numbered {
+        @Override
+        public Kind kind() {
+            return Kind.RESIZE_WITH_LIFETIME;
+        }
+    }
+
+    /**
+     * Deletes a latch, or the number of permits that a resize has set. Since version 3.
+     *
+     * @param of {@link LockMode.Kind#LATCH} or {@link LockMode.Kind#SEMAPHORE}
+     */
+    record Delete(
+            SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
+            implements Numbered {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE;
+        }
+    }
+
+    /**
+     * Asks for a page of the latches, resized semaphores and reservations, in the order of their
+     * names. Since version 3.
+     *
+     * @param cursor from the page before, or empty
+     * @param most entries on the page, from 1 on
+     */
+    record ListStored(String secret, String prefix, String cursor, int most) implements Inspection {
+        @Override
+        public Kind kind() {
+            return Kind.LIST_STORED;
+        }
+    }
+
+    /**
+     * Deletes the latches, resized numbers of permits and reservations of these names. The right to
+     * free them is enough. Since version 3.
+     *
+     * @param names from 1 to {@link ProtocolLimits#MAX_NAMES_PER_DELETE}
+     * @param reason for the audit log
+     */
+    record ForceDelete(String secret, List<LockName> names, String reason)
+            implements Administrative {
+        public ForceDelete {
+            names = List.copyOf(names);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.FORCE_DELETE;
+        }
+    }
+
+    /** A {@link ForceRelease} that ends only the holds of one session. Since version 3. */
+    record ForceReleaseOfSession(ForceRelease release, SessionId session)
+            implements Administrative {
+        @Override
+        public String secret() {
+            return release.secret();
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.FORCE_RELEASE_OF_SESSION;
         }
     }
 
@@ -482,6 +593,14 @@ public sealed interface Request {
     }
 
     Kind kind();
+
+    /**
+     * The first version of the protocol that has this request with these values. A node of an older
+     * version closes the connection when it receives it.
+     */
+    default int requiredVersion() {
+        return kind().version();
+    }
 
     /** The kinds of request, with their codes in the protocol. */
     enum Kind {
@@ -521,7 +640,13 @@ public sealed interface Request {
         TRANSFER_LEADERSHIP(33, 2),
         SET_QUOTA(34, 2),
         LIST_QUOTAS(35, 2),
-        DESCRIBE_EXPOSURE(36, 2);
+        DESCRIBE_EXPOSURE(36, 2),
+        COUNT_DOWN_WITH_LIFETIME(37, 3),
+        RESIZE_WITH_LIFETIME(38, 3),
+        DELETE(39, 3),
+        LIST_STORED(40, 3),
+        FORCE_DELETE(41, 3),
+        FORCE_RELEASE_OF_SESSION(42, 3);
 
         private final int code;
         private final int version;
@@ -582,6 +707,12 @@ public sealed interface Request {
                 case 34 -> SET_QUOTA;
                 case 35 -> LIST_QUOTAS;
                 case 36 -> DESCRIBE_EXPOSURE;
+                case 37 -> COUNT_DOWN_WITH_LIFETIME;
+                case 38 -> RESIZE_WITH_LIFETIME;
+                case 39 -> DELETE;
+                case 40 -> LIST_STORED;
+                case 41 -> FORCE_DELETE;
+                case 42 -> FORCE_RELEASE_OF_SESSION;
                 default -> throw new ProtocolException("unknown request kind " + code);
             };
         }

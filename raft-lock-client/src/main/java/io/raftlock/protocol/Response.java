@@ -441,6 +441,41 @@ public sealed interface Response {
         }
     }
 
+    /**
+     * Push: the cluster has ended the wait of that acquire without granting it. Since version 3.
+     */
+    record WaitRefused(long number, Refused why) implements Response {
+        @Override
+        public Kind kind() {
+            return Kind.WAIT_REFUSED;
+        }
+    }
+
+    /**
+     * A page of latches, resized semaphores and reservations. Since version 3.
+     *
+     * @param cursor for the next page, or empty after the last. Any page can be without entries
+     */
+    record Stored(long clockMillis, List<StoredSummary> entries, String cursor)
+            implements Response {
+        public Stored {
+            entries = List.copyOf(entries);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.STORED;
+        }
+    }
+
+    /** How many names of a {@link Request.ForceDelete} had something to delete. Since version 3. */
+    record Deleted(int count) implements Response {
+        @Override
+        public Kind kind() {
+            return Kind.DELETED;
+        }
+    }
+
     Kind kind();
 
     /** The kinds of response, with their codes in the protocol. */
@@ -475,7 +510,10 @@ public sealed interface Response {
         SESSIONS(28),
         WAITS(29),
         QUOTAS(30),
-        EXPOSURE(31);
+        EXPOSURE(31),
+        WAIT_REFUSED(32),
+        STORED(33),
+        DELETED(34);
 
         private final int code;
 
@@ -520,6 +558,9 @@ public sealed interface Response {
                 case 29 -> WAITS;
                 case 30 -> QUOTAS;
                 case 31 -> EXPOSURE;
+                case 32 -> WAIT_REFUSED;
+                case 33 -> STORED;
+                case 34 -> DELETED;
                 default -> throw new ProtocolException("unknown response kind " + code);
             };
         }

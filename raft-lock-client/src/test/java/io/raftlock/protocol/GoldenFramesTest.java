@@ -262,6 +262,62 @@ class GoldenFramesTest {
         response("response.exposure", new Response.Exposure("has no TLS"));
     }
 
+    // Version 3.
+    static {
+        SessionId session = new SessionId(0x1001);
+        LockName name = new LockName("orders/42");
+        request(
+                "request.count_down_with_lifetime",
+                new Request.CountDownWithLifetime(session, 9, 8, name, 3, 1, 60_000));
+        request(
+                "request.resize_with_lifetime",
+                new Request.ResizeWithLifetime(session, 9, 8, name, 5, 60_000));
+        request("request.delete", new Request.Delete(session, 9, 8, name, LockMode.Kind.LATCH));
+        request(
+                "request.list_stored",
+                new Request.ListStored("secret", "orders/", "orders/1", 100));
+        request(
+                "request.force_delete",
+                new Request.ForceDelete("secret", List.of(name, new LockName("b")), "hung"));
+        request(
+                "request.force_release_of_session",
+                new Request.ForceReleaseOfSession(
+                        new Request.ForceRelease("secret", name, 0x3003, 5_000, "hung"), session));
+        request(
+                "request.set_quota.latches",
+                new Request.SetQuota(
+                        "secret", new Quota(Quota.Scope.CLIENT, "b", Quota.Resource.LATCHES, 77)));
+        request(
+                "request.set_quota.semaphores",
+                new Request.SetQuota(
+                        "secret",
+                        new Quota(Quota.Scope.CLIENT, "b", Quota.Resource.SEMAPHORES, 77)));
+        request(
+                "request.acquire.beyond_declared",
+                new Request.Acquire(
+                        session,
+                        9,
+                        8,
+                        true,
+                        new LockRequest(name, 3, 0, "", LockMode.semaphore(5, 2))));
+        response(
+                "response.wait_refused",
+                new Response.WaitRefused(
+                        7, new Response.Refused(ErrorCode.TOO_MANY_PERMITS, "why")));
+        response(
+                "response.stored",
+                new Response.Stored(
+                        99,
+                        List.of(
+                                new StoredSummary(name, StoredSummary.Kind.LATCH, "b", 3, 2, 0),
+                                new StoredSummary(
+                                        name, StoredSummary.Kind.SEMAPHORE, "b", 5, 0, 60_000),
+                                new StoredSummary(
+                                        name, StoredSummary.Kind.RESERVATION, "", 1, 0, 100)),
+                        "orders/42"));
+        response("response.deleted", new Response.Deleted(2));
+    }
+
     private static void change(String name, MembershipChange change) {
         request(
                 "request.change_membership." + name,
@@ -374,6 +430,25 @@ class GoldenFramesTest {
                         "19 CHANGE_REFUSED",
                         "20 LIMIT_REACHED",
                         "21 TOO_MANY_PERMITS");
+    }
+
+    @Test
+    void theRequestsThatOlderNodesCannotReadRequireVersion3() {
+        assertThat(FRAMES.keySet())
+                .filteredOn(
+                        name ->
+                                FRAMES.get(name) instanceof RequestFrame frame
+                                        && frame.request().requiredVersion() == 3)
+                .containsExactlyInAnyOrder(
+                        "request.count_down_with_lifetime",
+                        "request.resize_with_lifetime",
+                        "request.delete",
+                        "request.list_stored",
+                        "request.force_delete",
+                        "request.force_release_of_session",
+                        "request.set_quota.latches",
+                        "request.set_quota.semaphores",
+                        "request.acquire.beyond_declared");
     }
 
     @Test

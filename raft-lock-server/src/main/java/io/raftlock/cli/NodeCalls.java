@@ -178,11 +178,13 @@ final class NodeCalls implements AutoCloseable {
     private static final class Conversation extends SimpleChannelInboundHandler<ResponseFrame> {
         private static final long HELLO_CALL = 1;
         private static final long REQUEST_CALL = 2;
+        private static final String TOO_OLD = "runs an older version";
 
         private final Request request;
         private final @Nullable Login login;
         private volatile CompletableFuture<Response> answer = new CompletableFuture<>();
         private volatile @Nullable Channel channel;
+        private volatile int version;
 
         Conversation(Request request, @Nullable Login login) {
             this.request = request;
@@ -196,6 +198,10 @@ final class NodeCalls implements AutoCloseable {
         /** Sends another request, once the last one is answered. */
         Conversation again(Request next) {
             answer = new CompletableFuture<>();
+            if (version < next.requiredVersion()) {
+                fail(TOO_OLD);
+                return this;
+            }
             channel()
                     .writeAndFlush(
                             new RequestFrame(ProtocolLimits.DEFAULT_GROUP, REQUEST_CALL, next))
@@ -233,9 +239,10 @@ final class NodeCalls implements AutoCloseable {
             }
         }
 
-        private void greeted(ChannelHandlerContext ctx, int version) {
-            if (version < request.kind().version()) {
-                fail("runs an older version");
+        private void greeted(ChannelHandlerContext ctx, int agreed) {
+            version = agreed;
+            if (version < request.requiredVersion()) {
+                fail(TOO_OLD);
             } else {
                 send(ctx, REQUEST_CALL, request);
             }

@@ -81,7 +81,13 @@ final class PretendNode implements AutoCloseable {
                     TRANSFER_LEADERSHIP,
                     SET_QUOTA,
                     LIST_QUOTAS,
-                    DESCRIBE_EXPOSURE ->
+                    DESCRIBE_EXPOSURE,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    RESIZE_WITH_LIFETIME,
+                    DELETE,
+                    LIST_STORED,
+                    FORCE_DELETE,
+                    FORCE_RELEASE_OF_SESSION ->
                     new Response.Refused(ErrorCode.MALFORMED, "not asked for");
         };
     }

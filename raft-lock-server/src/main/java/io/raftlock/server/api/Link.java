@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
@@ -30,9 +31,16 @@ import java.util.function.Consumer;
  * request gets an answer, at worst {@link Response.Unknown}. Owned by the API's thread.
  */
 final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
+    /** During a rolling upgrade, the leader may be older than this node. */
+    private static final int OLDEST_VERSION = 2;
+
     private static final long ANSWER_SECONDS = 3;
     private static final long IDLE_SECONDS = 15;
     private static final Response BROKEN = new Response.Unknown("the leader does not answer");
+    private static final Response TOO_OLD =
+            new Response.Refused(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the leader is too old for this request: upgrade all nodes");
 
     private final EventLoop loop;
     private final @Nullable Login login;
@@ -44,6 +52,7 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
     private @Nullable SessionId attached;
     private @Nullable Future<?> idleTimer;
     private long lastCallId;
+    private int version = OLDEST_VERSION;
 
     Link(EventLoop loop, @Nullable Login login) {
         this.loop = loop;
@@ -61,8 +70,7 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
         connecting.addListener(
                 connected -> {
                     if (connected.isSuccess()) {
-                        int version = ProtocolLimits.NEWEST_VERSION;
-                        ask(new Request.Hello(version, version, login))
+                        ask(new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login))
                                 .thenAccept(welcome::complete);
                     } else {
                         close();
@@ -90,6 +98,9 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
         if (open == null) {
             return CompletableFuture.completedFuture(new Response.NotLeader(""));
         }
+        if (request.requiredVersion() > version) {
+            return CompletableFuture.completedFuture(TOO_OLD);
+        }
         closeAfter(IDLE_SECONDS);
         CompletableFuture<Response> answer = new CompletableFuture<>();
         lastCallId++;
@@ -116,7 +127,9 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
     protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
         Response response = frame.response();
         CompletableFuture<Response> answer = unanswered.remove(frame.callId());
-        if (response instanceof Response.Attached now) {
+        if (response instanceof Response.Welcome agreed) {
+            version = agreed.version();
+        } else if (response instanceof Response.Attached now) {
             attached = now.session();
         } else if (response instanceof Response.SessionOpened opened) {
             attached = opened.session();

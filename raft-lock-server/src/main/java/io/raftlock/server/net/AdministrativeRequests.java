@@ -121,7 +121,8 @@ final class AdministrativeRequests {
         } else if (request instanceof Request.ListUsers list) {
             call.answer(log.isLeading() ? users(list.after()) : answers.notLeader());
         } else if (request instanceof Request.ListQuotas list) {
-            call.answer(log.isLeading() ? quotas(list.skip()) : answers.notLeader());
+            call.answer(
+                    log.isLeading() ? quotas(list.skip(), from.version()) : answers.notLeader());
         } else {
             administration.handle(request, response -> answered(call, request, response));
         }
@@ -186,11 +187,13 @@ final class AdministrativeRequests {
         permissions.audit().done(call.by(), call.from().caller(), act);
     }
 
-    private Response quotas(int skip) {
+    /** Leaves out the quotas that a client of that version cannot read. */
+    private Response quotas(int skip, int version) {
         List<QuotaUsage> counted =
                 log.read(
                         state ->
                                 state.quotas().table().all().stream()
+                                        .filter(quota -> quota.resource().version() <= version)
                                         .skip(Math.max(0, skip))
                                         .limit(MAX_QUOTAS)
                                         .map(

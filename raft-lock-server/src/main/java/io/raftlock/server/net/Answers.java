@@ -50,7 +50,7 @@ final class Answers {
 
     /** Adds an answer for the next flush. For the apply thread. */
     void add(ClientConnection to, long callId, Response response) {
-        to.add(new ResponseFrame(callId, FirstVersion.adapt(to, response)));
+        to.add(new ResponseFrame(callId, response));
         flushes.add(to);
     }
 
@@ -85,13 +85,13 @@ final class Answers {
         }
         long clockMillis = clock.millis(System.nanoTime());
         List<Response.Recall> recalled = new ArrayList<>();
-        boolean isOld = FirstVersion.isSpokenBy(to);
+        boolean isOld = OlderVersions.isFirst(to);
         for (Recall recall : state.recalls(request.session(), clockMillis)) {
             if (recall.isEnforced() && isOld) {
                 // Such a client looks for its waits alone among those that are gone.
                 Response ended =
                         new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
-                to.add(new ResponseFrame(ResponseFrame.PUSH, FirstVersion.adapt(to, ended)));
+                to.add(new ResponseFrame(ResponseFrame.PUSH, ended));
             } else if (recall.isEnforced()) {
                 gone.add(recall.number());
             } else if (!isOld) {

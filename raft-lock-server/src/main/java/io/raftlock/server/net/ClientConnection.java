@@ -109,7 +109,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     void add(ResponseFrame frame) {
         Outbox open = outbox;
         if (open != null) {
-            open.add(frame);
+            open.add(OlderVersions.adapt(version, frame));
         }
     }
 

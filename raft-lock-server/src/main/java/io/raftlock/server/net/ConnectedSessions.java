@@ -83,9 +83,7 @@ public final class ConnectedSessions implements LastHeard {
     void push(SessionId session, Response response, PendingFlushes flushes) {
         ClientConnection connection = connectionOf(session);
         if (connection != null) {
-            connection.add(
-                    new ResponseFrame(
-                            ResponseFrame.PUSH, FirstVersion.adapt(connection, response)));
+            connection.add(new ResponseFrame(ResponseFrame.PUSH, response));
             flushes.add(connection);
         }
     }
@@ -93,7 +91,7 @@ public final class ConnectedSessions implements LastHeard {
     /** Sends a recall at once, if the session has a connection that understands it. */
     void recall(SessionId session, Response.Recall recall) {
         ClientConnection connection = connectionOf(session);
-        if (connection != null && !FirstVersion.isSpokenBy(connection)) {
+        if (connection != null && !OlderVersions.isFirst(connection)) {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
             connection.flushNow();
         }

@@ -55,7 +55,7 @@ final class Inspections {
     }
 
     private void answer(ClientConnection from, RequestFrame frame) {
-        Response response = FirstVersion.adapt(from, response(from.caller(), frame.request()));
+        Response response = response(from.caller(), frame.request());
         from.send(answers.fromState(frame, state -> response));
     }
 

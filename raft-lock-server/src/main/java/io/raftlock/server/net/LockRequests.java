@@ -91,7 +91,7 @@ final class LockRequests {
     private Command.Acquire command(ClientConnection from, Request.Acquire request) {
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
-                && (FirstVersion.isSpokenBy(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
+                && (OlderVersions.isFirst(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
             lock = lock.withCaching(false, List.of());
         }
         if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {

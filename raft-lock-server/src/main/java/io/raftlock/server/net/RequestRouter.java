@@ -176,6 +176,16 @@ public final class RequestRouter {
                     locks.handle(from, callId, numbered);
                 }
             }
+            case COUNT_DOWN_WITH_LIFETIME,
+                    RESIZE_WITH_LIFETIME,
+                    DELETE,
+                    LIST_STORED,
+                    FORCE_DELETE,
+                    FORCE_RELEASE_OF_SESSION ->
+                    from.send(
+                            callId,
+                            new Response.Refused(
+                                    ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD));
             case DESCRIBE,
                     DESCRIBE_LOCK,
                     INSPECT_LOCK,
@@ -247,7 +257,7 @@ public final class RequestRouter {
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
         String overQuota = quotas.admit(from, client);
         if (overQuota != null) {
-            from.send(callId, FirstVersion.overQuota(from, overQuota));
+            from.send(callId, OlderVersions.noSession(from, overQuota));
             return;
         }
         Command open =
@@ -265,7 +275,7 @@ public final class RequestRouter {
             deny(from, callId);
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
-            from.send(callId, FirstVersion.overQuota(from, refused.detail()));
+            from.send(callId, OlderVersions.noSession(from, refused.detail()));
         } else {
             answers.answer(from, callId, 0, verdict);
         }

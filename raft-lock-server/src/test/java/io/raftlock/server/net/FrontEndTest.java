@@ -60,12 +60,12 @@ class FrontEndTest {
 
     @Test
     void aClientOfAnotherVersionIsToldWhichOneIsSpoken() {
-        Response answer = new TestClient(frontEnd).ask(new Request.Hello(3, 4));
+        Response answer = new TestClient(frontEnd).ask(new Request.Hello(4, 5));
         assertThat(answer)
                 .isEqualTo(
                         new Response.Refused(
                                 ErrorCode.UNSUPPORTED_VERSION,
-                                "this node speaks protocol versions 1 to 2, the client 3 to 4"));
+                                "this node speaks protocol versions 1 to 3, the client 4 to 5"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(0, 0)))
                 .isInstanceOf(Response.Refused.class);
     }
@@ -75,7 +75,7 @@ class FrontEndTest {
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 1)))
                 .isEqualTo(new Response.Welcome(1, "n1"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 9)))
-                .isEqualTo(new Response.Welcome(2, "n1"));
+                .isEqualTo(new Response.Welcome(3, "n1"));
     }
 
     @Test

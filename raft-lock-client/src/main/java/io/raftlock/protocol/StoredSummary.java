@@ -1,0 +1,41 @@
+package io.raftlock.protocol;
+
+/**
+ * Something that the cluster stores although no session owns it, as lists show it.
+ *
+ * @param client whose quota it counts against; empty if unknown
+ * @param count of a latch, or the permits of a semaphore
+ * @param remaining of the count of a latch
+ * @param deadlineMillis when the cluster deletes it, on the cluster clock; 0 for never
+ */
+public record StoredSummary(
+        LockName name, Kind kind, String client, int count, int remaining, long deadlineMillis) {
+
+    /** What is stored. The codes are part of the protocol. */
+    public enum Kind {
+        LATCH(1),
+        /** The number of permits that a resize has set. */
+        SEMAPHORE(2),
+        /** A mutex that stays taken without a holder: detached, or within its shortest hold. */
+        RESERVATION(3);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+
+        static Kind of(int code) {
+            return switch (code) {
+                case 1 -> LATCH;
+                case 2 -> SEMAPHORE;
+                case 3 -> RESERVATION;
+                default -> throw new ProtocolException("unknown kind of stored entry " + code);
+            };
+        }
+    }
+}
