@@ -9,6 +9,7 @@ import io.raftlock.protocol.SessionId;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ final class AcquireCall extends NumberedRequest {
     private @Nullable CancelCall cancel;
     private int resubmissions;
     private boolean hasWarned;
+    private @Nullable Hold readHold;
     private Runnable whenHeld = () -> {};
 
     /** Set before any other thread has the call. */
@@ -73,6 +75,7 @@ final class AcquireCall extends NumberedRequest {
             OpenCalls openCalls,
             Duration clientCacheTime) {
         this.spec = spec;
+        this.readHold = spec.readHold();
         this.waitMode = waitMode;
         this.promise = promise;
         this.timeout = timeout;
@@ -94,6 +97,24 @@ final class AcquireCall extends NumberedRequest {
         return spec.lock().owner();
     }
 
+    /** Whether the call is by that owner, for one of these locks. */
+    boolean overlaps(long owner, List<LockName> names) {
+        return owner == owner() && !Collections.disjoint(names, lock().names());
+    }
+
+    boolean isTakeUp() {
+        return spec.detached() != null;
+    }
+
+    /** Returns the read hold that the call upgrades, or null if it is no upgrade. */
+    @Nullable Hold readHold() {
+        return readHold;
+    }
+
+    void upgrade(Hold read) {
+        readHold = read;
+    }
+
     /** Whether the call may return without the lock. */
     boolean isTry() {
         return waitMode != WaitMode.UNLIMITED;
@@ -106,7 +127,7 @@ final class AcquireCall extends NumberedRequest {
     /** Whether a lock that has stayed with this client is as good as a grant of the cluster. */
     boolean isCacheable() {
         return options().isCacheable()
-                && spec.detached() == null
+                && !isTakeUp()
                 && lock().mode().equals(LockMode.MUTEX)
                 && !lock().isSet();
     }

@@ -62,12 +62,14 @@ final class Calls {
      * What to acquire, for which owner, and how.
      *
      * @param inUse numbers of the acquires whose cached locks the owner is using
+     * @param readHold that the owner upgrades, or null
      */
     record AcquireSpec(
             LockRequest lock,
             AcquireOptions options,
             @Nullable DetachedHold detached,
-            List<Long> inUse) {
+            List<Long> inUse,
+            @Nullable Hold readHold) {
         static AcquireSpec of(LockKey lock, long owner, AcquireOptions options) {
             return of(lock, owner, options, null);
         }
@@ -98,11 +100,18 @@ final class Calls {
                             AcquireTerms.of(minHoldMillis, lock.others(), false)),
                     options,
                     detached,
-                    List.of());
+                    List.of(),
+                    null);
         }
 
         AcquireSpec whileUsing(List<Long> numbers) {
-            return numbers.isEmpty() ? this : new AcquireSpec(lock, options, detached, numbers);
+            return numbers.isEmpty()
+                    ? this
+                    : new AcquireSpec(lock, options, detached, numbers, readHold);
+        }
+
+        AcquireSpec upgrading(@Nullable Hold read) {
+            return read == null ? this : new AcquireSpec(lock, options, detached, inUse, read);
         }
     }
 
@@ -113,7 +122,13 @@ final class Calls {
 
     /** Takes up a detached hold; empty if it is over or somebody else has. */
     Optional<LockGrant> takeUp(AcquireSpec spec) {
-        return tryOnce(spec).map(HeldGrant.factory(holds));
+        AcquireCall call = askOnce(spec);
+        Optional<Hold> hold = stillHeld(call.promise());
+        if (hold.isEmpty() && call.promise().get().isPresent()) {
+            // Its maxHold was over before this thread ran. A cancel restores the reservation.
+            cancel(call);
+        }
+        return hold.map(HeldGrant.factory(holds));
     }
 
     /** Waits for the lock regardless of interrupts. */
@@ -135,13 +150,18 @@ final class Calls {
 
     /** Tries once, without waiting in the queue and regardless of interrupts. */
     Optional<Hold> tryOnce(AcquireSpec spec) {
+        return stillHeld(askOnce(spec).promise());
+    }
+
+    /** Returns the call once the cluster has settled it. */
+    private AcquireCall askOnce(AcquireSpec spec) {
         AcquireCall call =
                 submitBlocking(spec, AcquireCall.WaitMode.NONE, CallPromise.forThisThread(), null);
         call.promise().await(loop, deadline(Arguments.saturatedNanos(requestTimeout)));
         if (giveUp(call, ClientMetrics.Outcome.FAILED)) {
             throw unavailable();
         }
-        return stillHeld(call.promise());
+        return call;
     }
 
     /**
@@ -291,14 +311,18 @@ final class Calls {
     private boolean giveUp(AcquireCall call, ClientMetrics.Outcome why) {
         boolean givenUp = call.giveUp(why);
         if (givenUp) {
-            try {
-                loop.execute(() -> keeper.giveUp(call));
-            } catch (RejectedExecutionException closed) {
-                // The session is closed, and with it everything that the call may have acquired.
-                return true;
-            }
+            cancel(call);
         }
         return givenUp;
+    }
+
+    private void cancel(AcquireCall call) {
+        try {
+            loop.execute(() -> keeper.giveUp(call));
+        } catch (RejectedExecutionException closed) {
+            // The session is closed, and with it everything that the call may have acquired.
+            return;
+        }
     }
 
     private static Hold granted(AcquireCall call) {

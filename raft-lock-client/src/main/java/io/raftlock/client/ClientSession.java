@@ -167,6 +167,7 @@ final class ClientSession implements Lender {
         }
         Hold unused = holds.remove(call.hold().number());
         call.hold().cancelTimer();
+        acquires.holdEnded(call.hold());
         call.join(this);
         sender.submitUrgent(call);
     }
@@ -221,9 +222,26 @@ final class ClientSession implements Lender {
         return acquires.waiting();
     }
 
-    /** Whether nothing is held and no release or command waits for its answer. */
+    /** Cancels the take-ups whose callers have not got their grants, and fails those callers. */
+    void cancelTakeUps() {
+        for (AcquireCall call : acquires.waiting()) {
+            if (call.isTakeUp()) {
+                call.fail(Messages::closed);
+                giveUp(call);
+            }
+        }
+    }
+
+    /** Whether the cancel of a take-up waits for its answer. */
+    boolean isCancellingTakeUp() {
+        return sender.cancelling().anyMatch(AcquireCall::isTakeUp);
+    }
+
+    /**
+     * Whether nothing is held and no release, command or cancelled take-up waits for its answer.
+     */
     boolean isIdle() {
-        return holds.isEmpty() && !sender.isSettling();
+        return holds.isEmpty() && !sender.isSettling() && !isCancellingTakeUp();
     }
 
     void answered(NumberedRequest request, Response response, long sentNanos) {
@@ -282,7 +300,7 @@ final class ClientSession implements Lender {
 
     @Override
     public void holdEnded(Hold hold, LossReason reason) {
-        holdEnded(hold.number(), reason);
+        holds.lapse(hold, reason);
         if (reason == LossReason.FORCED) {
             holds.graceEnded(hold);
         }
@@ -297,9 +315,10 @@ final class ClientSession implements Lender {
     /** A hold was lost. */
     void holdLost(Hold hold) {
         keeper.holdLost(hold);
+        acquires.holdEnded(hold);
     }
 
-    /** The cluster, or the local deadline, ended a hold that its owner did not release. */
+    /** The cluster ended a hold that its owner did not release. */
     void holdEnded(long number, LossReason reason) {
         Hold hold = holds.remove(number);
         if (hold != null) {
@@ -323,11 +342,12 @@ final class ClientSession implements Lender {
         // Otherwise a delayed retry would be sent on whatever connection there is then.
         sender.detached();
         cache().evictAll();
+        // First, so that an upgrade fails with the loss of its read hold.
+        holds.loseAll(reason);
         List<NumberedRequest> open = sender.unanswered();
         open.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
         open.forEach(request -> fail(request, reason, why, failure));
-        holds.loseAll(reason);
 
         return new Leftovers(
                 unsent,

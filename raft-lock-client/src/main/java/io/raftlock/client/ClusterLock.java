@@ -162,12 +162,17 @@ final class ClusterLock implements DistributedLock {
             if (owner.reenter(key)) {
                 return true;
             }
+            owner.requireNoOverlap(key);
             Optional<Hold> hold =
                     attempt.acquire(
                             Calls.AcquireSpec.of(key, owner.number(), options)
-                                    .whileUsing(owner.cachedInUse(key)));
+                                    .whileUsing(owner.cachedInUse())
+                                    .upgrading(owner.readHoldUpgradedBy(key)));
             hold.ifPresent(acquired -> owner.acquired(key, acquired));
             return hold.isPresent();
+        } catch (LockLostException lost) {
+            owner.upgradeFailed(key);
+            throw lost;
         } finally {
             removeIfIdle(owner);
         }

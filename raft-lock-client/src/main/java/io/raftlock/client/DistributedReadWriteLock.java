@@ -20,10 +20,14 @@ import java.util.concurrent.locks.ReadWriteLock;
  *       write lock, with no other writer in between.
  *   <li>Upgrade: a thread that holds the read lock may ask for the write lock, best with a time
  *       limit. It gets it ahead of the queue once it is the only reader. Two readers would wait for
- *       each other, so the second one is refused with {@link RefusalCode#UPGRADE_NOT_ALLOWED}.
+ *       each other, so the second one is refused with {@link RefusalCode#UPGRADE_NOT_ALLOWED}. If
+ *       the read hold ends meanwhile, the call throws {@link LockLostException}, with or without a
+ *       time limit: others may have written since.
  * </ul>
  *
- * <p>Each grant is an owner of its own, and can be neither reentered, downgraded nor upgraded.
+ * <p>Each grant is an owner of its own, and can be neither reentered, downgraded nor upgraded,
+ * unless it has a named {@linkplain AcquireOptions#owner(String) owner}. Such an owner can
+ * downgrade and upgrade as a thread does.
  */
 public interface DistributedReadWriteLock extends ReadWriteLock {
 

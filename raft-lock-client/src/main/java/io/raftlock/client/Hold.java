@@ -258,6 +258,11 @@ final class Hold {
         return lender.isLeaseLive(now) ? null : LossReason.LEASE_RAN_OUT;
     }
 
+    /** Whether its owner ended the hold before it was lost. */
+    boolean wasReleased() {
+        return current() instanceof State.Over over && over.lost == null;
+    }
+
     private State current() {
         return Objects.requireNonNull(state.get());
     }

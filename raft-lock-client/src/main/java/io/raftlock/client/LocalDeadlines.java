@@ -34,7 +34,7 @@ final class LocalDeadlines {
      * Returns the deadline on this process's clock.
      *
      * @param askedNanos when the request was first sent; it cannot have taken effect before
-     * @param maxHoldMillis how long the hold lasts, counted from the request's effect
+     * @param maxHoldMillis how long the hold lasts at least, counted from the request's effect
      */
     long localDeadline(long deadlineMillis, long askedNanos, long maxHoldMillis) {
         long fromRequest = earliestEnd(askedNanos, maxHoldMillis);

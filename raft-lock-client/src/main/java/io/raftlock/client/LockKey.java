@@ -41,6 +41,10 @@ record LockKey(LockName name, LockMode mode, List<LockName> others) {
         return mode.equals(LockMode.MUTEX) && others.isEmpty();
     }
 
+    boolean isSet() {
+        return !others.isEmpty();
+    }
+
     /** Returns the write lock for a read lock and the reverse, or else this lock. */
     LockKey counterpart() {
         if (mode.kind() != LockMode.Kind.READ_WRITE) {

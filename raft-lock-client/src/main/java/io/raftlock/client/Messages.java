@@ -41,6 +41,17 @@ final class Messages {
                 : "";
     }
 
+    /** For a thread that wants a lock that it holds alone or in another set. */
+    static LockRefusedException overlap(LockName name, LockKey held, LockKey wanted) {
+        return new LockRefusedException(
+                RefusalCode.ALREADY_HELD,
+                "this thread already holds the lock \"%s\"%s; unlock that before locking %s"
+                        .formatted(
+                                name,
+                                held.isSet() ? " in the set \"" + held + "\"" : "",
+                                wanted.isSet() ? "the set \"" + wanted + "\"" : "it alone"));
+    }
+
     static IllegalStateException closed() {
         return new IllegalStateException(
                 "this client is closed; build a new one to use locks again");

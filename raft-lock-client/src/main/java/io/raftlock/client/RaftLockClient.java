@@ -102,7 +102,8 @@ public final class RaftLockClient implements AutoCloseable {
      * number of times.
      *
      * <p>They are the locks that {@link #lock} returns for each of the names, and exclude these.
-     * But a thread that holds them as a set cannot also lock a single one of them.
+     * But a thread that holds them as a set cannot also lock one of them, alone or in another set,
+     * nor the reverse: that is refused at once with {@link RefusalCode#ALREADY_HELD}.
      *
      * @param names up to 32; the order does not matter
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if a name is not valid
@@ -136,6 +137,12 @@ public final class RaftLockClient implements AutoCloseable {
      * Takes up a hold that was detached ({@link LockGrant#detach}), by whatever program, ahead of
      * those that wait for the lock. The grant has a new token. Not interruptible; the interrupt
      * flag stays set.
+     *
+     * <p>If the call fails, the client cancels it, also when it is closed next. The cluster then
+     * keeps the reservation, and the call can be repeated. But if the session ends before the
+     * cancel arrives, or {@link #close()} does not reach the cluster, a take-up that took effect
+     * ends with the session, and the reservation is gone. Clusters of version 0.2 and older do not
+     * restore it either.
      *
      * @return empty if its time is over, or it was taken up before
      * @throws ClusterUnavailableException if there is no answer within the request timeout

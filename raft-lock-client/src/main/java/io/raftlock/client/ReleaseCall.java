@@ -44,7 +44,10 @@ final class ReleaseCall extends NumberedRequest {
     }
 
     void lost(LossReason reason) {
-        hold.countLoss(reason);
+        if (hold.wasReleased()) {
+            // Otherwise the loss was counted when the hold ended.
+            hold.countLoss(reason);
+        }
         promise.fail(() -> hold.lostException(reason));
     }
 

@@ -199,20 +199,25 @@ final class RequestSender {
 
     /** Whether a release or a command has no answer yet. */
     boolean isSettling() {
-        return Stream.concat(unanswered().stream(), urgent.stream())
-                .anyMatch(
+        return open().anyMatch(
                         request ->
                                 request instanceof ReleaseCall || request instanceof CommandCall);
     }
 
-    /** Whether an acquire of that owner is being cancelled and the cluster has not confirmed it. */
-    boolean isCancelling(LockName name, long owner) {
-        return Stream.concat(unanswered().stream(), urgent.stream())
-                .anyMatch(
-                        request ->
-                                request instanceof CancelCall cancel
-                                        && cancel.acquire().owner() == owner
-                                        && cancel.acquire().name().equals(name));
+    /** Returns the acquires whose cancels the cluster has not confirmed. */
+    Stream<AcquireCall> cancelling() {
+        return open().filter(CancelCall.class::isInstance)
+                .map(cancel -> ((CancelCall) cancel).acquire());
+    }
+
+    /** Returns the holds whose releases the cluster has not confirmed. */
+    Stream<Hold> releasing() {
+        return open().filter(ReleaseCall.class::isInstance)
+                .map(release -> ((ReleaseCall) release).hold());
+    }
+
+    private Stream<NumberedRequest> open() {
+        return Stream.concat(unanswered().stream(), urgent.stream());
     }
 
     /** Removes and returns the releases, cancels and extensions that were not sent. */

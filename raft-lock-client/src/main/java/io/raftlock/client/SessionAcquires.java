@@ -1,12 +1,15 @@
 package io.raftlock.client;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -14,8 +17,8 @@ import java.util.function.Supplier;
 /** The acquires of a session, until each holds its lock or has ended. Owned by the loop. */
 final class SessionAcquires {
     /**
-     * An acquire may be refused as ALREADY_HELD while the owner's previous one is being cancelled,
-     * and even shortly after the answer to that cancel.
+     * An acquire may be refused as ALREADY_HELD while the owner's previous one is being cancelled
+     * or released, and even shortly after the answer to that.
      */
     private static final int MAX_RESUBMISSIONS = 10;
 
@@ -25,6 +28,7 @@ final class SessionAcquires {
     private final SessionHolds holds;
     private final Callbacks callbacks;
     private final AcquireQueue queue = new AcquireQueue();
+    private final Upgrades upgrades = new Upgrades();
 
     /** Acquires to be sent again under a new number, after a pause. */
     private final Set<AcquireCall> delayed = new LinkedHashSet<>();
@@ -44,7 +48,51 @@ final class SessionAcquires {
 
     void submit(AcquireCall call) {
         call.join(session);
+        upgrades.submitted(call);
+        if (failIfReadHoldEnded(call)) {
+            return;
+        }
+        for (Hold lapsed : holds.lapsed().blocking(call)) {
+            // The last user of a cached lock may be another owner, which is given time to stop.
+            if (lapsed.cached() == null) {
+                release(lapsed);
+            }
+        }
         sender.submit(call);
+    }
+
+    /**
+     * Its owner asks again, so it has stopped working under this hold. The cluster would refuse the
+     * acquire, or take it for an upgrade.
+     */
+    private void release(Hold lapsed) {
+        session.release(ReleaseCall.unawaited(lapsed));
+    }
+
+    /** A hold was lost or released: the acquire that upgrades it fails. */
+    void holdEnded(Hold hold) {
+        AcquireCall upgrade = upgrades.ended(hold);
+        if (upgrade != null
+                && !upgrade.promise().isSettled()
+                && session.ended() != LossReason.CLIENT_CLOSED
+                && failIfReadHoldEnded(upgrade)) {
+            session.giveUp(upgrade);
+        }
+    }
+
+    /** Returns whether the call is an upgrade whose read hold has ended, and fails it if so. */
+    private static boolean failIfReadHoldEnded(AcquireCall call) {
+        Hold read = call.readHold();
+        if (read == null || read.isHeld()) {
+            return false;
+        }
+        LossReason reason = lossReasonOf(read);
+        call.fail(() -> read.lostException(reason));
+        return true;
+    }
+
+    private static LossReason lossReasonOf(Hold ended) {
+        return Objects.requireNonNullElse(ended.lossReason(), LossReason.NO_LONGER_HELD);
     }
 
     /** The caller has given up: whatever its acquire gets must be released. */
@@ -69,7 +117,10 @@ final class SessionAcquires {
 
     /** Returns the acquires that the next keep-alive asks about. */
     List<Long> nextPending() {
-        return queue.nextPending();
+        List<Long> numbers = new ArrayList<>(queue.nextPending());
+        numbers.addAll(
+                holds.lapsed().numbers(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE - numbers.size()));
+        return numbers;
     }
 
     /** Returns the calls that wait, for a lock or for the cluster. */
@@ -97,6 +148,10 @@ final class SessionAcquires {
     void granted(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
         forget(call);
+        if (failIfReadHoldEnded(call)) {
+            giveUp(call);
+            return;
+        }
         Hold granted = holds.create(call, grant);
         LossReason reason = granted.lossReason();
         if (reason != null) {
@@ -107,6 +162,7 @@ final class SessionAcquires {
         Hold hold = holds.add(call, granted, grant);
         call.held();
         if (call.complete(Optional.of(hold))) {
+            upgrades.granted(call, hold);
             // A use of a cached lock has no maxHold, and may be over already while its lock stays.
             if (hold.cached() == null) {
                 hold.startTimer();
@@ -114,34 +170,64 @@ final class SessionAcquires {
         } else {
             // The caller gave up first; its cancel frees the lock.
             Hold unused = holds.remove(call.number());
+            giveUp(call);
         }
     }
 
     void refused(AcquireCall call, Response.Refused refused) {
-        if (isBesideCancel(call, refused.code())) {
+        ErrorCode code = refused.code();
+        if (code == ErrorCode.ALREADY_HELD) {
+            holds.lapsed().blocking(call).forEach(this::release);
+        }
+        if (isCausedByLeftover(call, code)) {
             resubmit(call);
             return;
         }
         ended(call);
-        // A hold to take up can be over.
-        if (refused.code() == ErrorCode.NOT_AVAILABLE || refused.code() == ErrorCode.NOT_HOLDER) {
+        Hold read = call.readHold();
+        if (code == ErrorCode.NOT_HOLDER && read != null) {
+            session.holdEnded(read.number(), lossReasonOf(read));
+        }
+        if (failIfReadHoldEnded(call)) {
+            return;
+        }
+        if (code == ErrorCode.NOT_AVAILABLE || (code == ErrorCode.NOT_HOLDER && call.isTakeUp())) {
             call.complete(Optional.empty());
         } else {
             call.fail(() -> Messages.refusal(call.name(), refused));
         }
     }
 
-    /** Whether it may have been refused because of the owner's previous acquire. */
-    private boolean isBesideCancel(AcquireCall call, ErrorCode code) {
-        return (code == ErrorCode.ALREADY_HELD || code == ErrorCode.UPGRADE_NOT_ALLOWED)
-                && (sender.isCancelling(call.name(), call.owner())
-                        || (code == ErrorCode.ALREADY_HELD
-                                && call.countResubmission() < MAX_RESUBMISSIONS));
+    /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
+    private boolean isCausedByLeftover(AcquireCall call, ErrorCode code) {
+        if (code == ErrorCode.ALREADY_HELD) {
+            return !holds.isHeldAlready(call) && (isOwnerLeaving(call) || mayResubmit(call));
+        }
+        if (code == ErrorCode.NOT_HOLDER && call.isTakeUp()) {
+            return sender.cancelling()
+                    .anyMatch(other -> other.isTakeUp() && other.name().equals(call.name()));
+        }
+        if (code == ErrorCode.NOT_HOLDER) {
+            // The cluster took it for the upgrade of a read hold that had ended here before.
+            return call.readHold() == null && mayResubmit(call);
+        }
+        return code == ErrorCode.UPGRADE_NOT_ALLOWED && isOwnerLeaving(call);
+    }
+
+    /** Whether a cancel or a release by the same owner, of one of the same locks, is under way. */
+    private boolean isOwnerLeaving(AcquireCall call) {
+        return sender.cancelling()
+                        .anyMatch(other -> call.overlaps(other.owner(), other.lock().names()))
+                || sender.releasing().anyMatch(hold -> call.overlaps(hold.owner(), hold.names()));
+    }
+
+    private static boolean mayResubmit(AcquireCall call) {
+        return call.countResubmission() < MAX_RESUBMISSIONS;
     }
 
     /**
-     * Sends the acquire again after a pause, under a new number, as the cancel of the owner's
-     * previous one has to arrive first.
+     * Sends the acquire again after a pause, under a new number, as the cancel or release of the
+     * owner's previous one has to arrive first.
      */
     private void resubmit(AcquireCall call) {
         ended(call);

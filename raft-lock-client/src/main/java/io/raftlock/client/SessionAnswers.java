@@ -75,7 +75,7 @@ final class SessionAnswers {
     private void extended(ExtendCall extend, Response.Granted granted, long sentNanos) {
         holds.sampleClock(extend, granted, sentNanos);
         Hold hold = extend.hold();
-        if (holds.extend(extend, granted.grant())) {
+        if (holds.extend(extend, granted)) {
             extend.promise().complete(hold);
             return;
         }

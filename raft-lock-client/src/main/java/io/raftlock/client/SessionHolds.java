@@ -19,6 +19,7 @@ final class SessionHolds {
     private final RequestSender sender;
     private final LockCache cache;
     private final LocalDeadlines deadlines = new LocalDeadlines();
+    private final LapsedHolds lapsed = new LapsedHolds();
 
     /** By the numbers of their acquires; without those in the cache. */
     private final Map<Long, Hold> holds = new HashMap<>();
@@ -76,7 +77,29 @@ final class SessionHolds {
     /** Removes and returns a hold; null if there is none with this number. */
     @Nullable Hold remove(long number) {
         cache.evict(number);
+        lapsed.remove(number);
         return holds.remove(number);
+    }
+
+    /** The hold's time is over by this client's clock. */
+    void lapse(Hold hold, LossReason reason) {
+        Hold ended = uncached(hold.number());
+        if (ended != null) {
+            holds.remove(ended.number());
+            lapsed.add(ended);
+            lose(ended, reason);
+        }
+    }
+
+    LapsedHolds lapsed() {
+        return lapsed;
+    }
+
+    /** Whether the call's owner holds one of its locks in the same mode. */
+    boolean isHeldAlready(AcquireCall call) {
+        return holds.values().stream()
+                .filter(hold -> call.overlaps(hold.owner(), hold.names()))
+                .anyMatch(hold -> hold.mode().equals(call.lock().mode()) && hold.isHeld());
     }
 
     /** Returns a hold, whose lock is not cached from now on; null if nobody has it. */
@@ -135,13 +158,14 @@ final class SessionHolds {
     }
 
     /** Sets the end that the cluster has confirmed; false if the hold had ended before. */
-    boolean extend(ExtendCall extend, Response.Grant grant) {
+    boolean extend(ExtendCall extend, Response.Granted answer) {
+        // A forced release, whose recall may have been lost, caps the time that was asked for.
+        long deadlineMillis = answer.grant().deadlineMillis();
+        long grantedMillis = Math.min(extend.holdMillis(), deadlineMillis - answer.clockMillis());
         return extend.hold()
                 .setDeadline(
                         deadlines.localDeadline(
-                                grant.deadlineMillis(),
-                                extend.firstSentNanos(),
-                                extend.holdMillis()));
+                                deadlineMillis, extend.firstSentNanos(), grantedMillis));
     }
 
     void lose(Hold hold, LossReason reason) {

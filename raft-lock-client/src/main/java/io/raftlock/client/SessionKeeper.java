@@ -437,6 +437,22 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         }
     }
 
+    /**
+     * Refuses all further acquires, and cancels take-ups that are under way: the end of the session
+     * would release what they took, whereas a cancel restores the reservation.
+     *
+     * @return whether such a cancel waits for its answer
+     */
+    boolean cancelTakeUps() {
+        isDraining = true;
+        ClientSession current = session;
+        if (current == null) {
+            return false;
+        }
+        current.cancelTakeUps();
+        return current.isCancellingTakeUp();
+    }
+
     /** Whether nothing is held and no release or command is under way. */
     boolean isIdle() {
         ClientSession current = session;

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Closes a client: first its candidates and, if there is time, its holders, then its session and
@@ -17,9 +18,12 @@ final class Shutdown {
     /** The part of it for listeners of candidates. */
     private static final long LISTENERS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** What is kept of it for closing the session. */
+    private static final long SESSION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
 
-    /** Between two checks whether something is still held. */
+    /** Between two checks of what is waited for. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Loop loop;
@@ -63,7 +67,7 @@ final class Shutdown {
         try {
             loop.execute(keeper::drain);
             boolean unused = elections.close();
-            loop.execute(() -> checkHolders(idle));
+            loop.execute(() -> poll(keeper::isIdle, idle));
         } catch (RejectedExecutionException closed) {
             return;
         }
@@ -73,12 +77,23 @@ final class Shutdown {
         boolean unused = idle.giveUp();
     }
 
-    private void checkHolders(CallPromise<Boolean> idle) {
-        if (keeper.isIdle()) {
-            idle.complete(true);
-        } else if (!idle.isSettled()) {
-            Loop.Timer unused = loop.schedule(() -> checkHolders(idle), CHECK_NANOS);
+    /** Checks the condition until it holds or the promise is given up. Loop thread. */
+    private void poll(BooleanSupplier condition, CallPromise<Boolean> met) {
+        if (condition.getAsBoolean()) {
+            met.complete(true);
+        } else if (!met.isSettled()) {
+            Loop.Timer unused = loop.schedule(() -> poll(condition, met), CHECK_NANOS);
         }
+    }
+
+    /** Cancels the take-ups that are under way, and waits for the cluster to confirm that. */
+    private void awaitTakeUps(long deadline) {
+        CallPromise<Boolean> cancelled = CallPromise.forThisThread();
+        loop.execute(() -> poll(() -> !keeper.cancelTakeUps(), cancelled));
+        if (!loop.inLoop()) {
+            cancelled.await(loop, deadline);
+        }
+        boolean unused = cancelled.giveUp();
     }
 
     /** Closes the client within two seconds. Does nothing the second time. */
@@ -94,6 +109,7 @@ final class Shutdown {
                 loop.execute(keeper::drain);
                 elections.awaitEnd(LISTENERS_NANOS);
             }
+            awaitTakeUps(deadline - SESSION_NANOS);
             loop.execute(() -> keeper.close(() -> closed.complete(true)));
             if (!loop.inLoop()) {
                 closed.await(loop, deadline);

@@ -1,5 +1,6 @@
 package io.raftlock.client;
 
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 
@@ -24,6 +25,9 @@ final class ThreadOwner {
 
     /** Those that are uses of cached locks: the cluster does not know whose they are. */
     private final Set<LockKey> cached = new LinkedHashSet<>();
+
+    /** The set that each name is held in. */
+    private final Map<LockName, LockKey> sets = new HashMap<>();
 
     /** A hold and its reentrancy count. */
     private static final class Reentrant {
@@ -104,25 +108,49 @@ final class ThreadOwner {
         if (hold.cached() != null) {
             cached.add(lock);
         }
+        if (lock.isSet()) {
+            lock.names().forEach(name -> sets.put(name, lock));
+        }
     }
 
     /**
-     * Returns the numbers of the acquires whose cached locks this thread is using.
+     * Checks that this thread holds none of the wanted locks as part of something else.
      *
-     * @throws LockRefusedException if one of them is in the set of locks that it wants
+     * @throws LockRefusedException if it does
+     * @throws LockLostException if it did and lost it, and is told so now
      */
-    List<Long> cachedInUse(LockKey wanted) {
-        if (cached.isEmpty()) {
-            return List.of();
+    void requireNoOverlap(LockKey wanted) {
+        if (!wanted.mode().equals(LockMode.MUTEX) || (sets.isEmpty() && !wanted.isSet())) {
+            return;
         }
         for (LockName name : wanted.names()) {
-            LockKey single = new LockKey(name, wanted.mode());
-            if (cached.contains(single) && leftNanos(single) > 0) {
-                throw new LockRefusedException(
-                        RefusalCode.ALREADY_HELD,
-                        "this thread holds the lock \"%s\" already; unlock it before locking a set with it"
-                                .formatted(name));
+            LockKey held = sets.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
+            LockLostException lost = markLossTold(held);
+            if (lost != null) {
+                throw lost;
             }
+            if (holds.containsKey(held)) {
+                throw Messages.overlap(name, held, wanted);
+            }
+        }
+    }
+
+    /** Returns the read hold of this thread if it wants the write lock, and otherwise null. */
+    @Nullable Hold readHoldUpgradedBy(LockKey wanted) {
+        Reentrant read =
+                wanted.mode().equals(LockMode.WRITE) ? holds.get(wanted.counterpart()) : null;
+        return read == null ? null : read.hold;
+    }
+
+    /** The exception of an upgrade has told this thread of the loss of its read hold, if any. */
+    void upgradeFailed(LockKey wanted) {
+        LockLostException unused = markLossTold(wanted.counterpart());
+    }
+
+    /** Returns the numbers of the acquires whose cached locks this thread is using. */
+    List<Long> cachedInUse() {
+        if (cached.isEmpty()) {
+            return List.of();
         }
         return cached.stream()
                 .limit(ProtocolLimits.MAX_HOLDS_IN_USE)
@@ -192,15 +220,22 @@ final class ThreadOwner {
         if (found.count > 0) {
             return null;
         }
+        forget(lock);
+        return found.hold;
+    }
+
+    private void forget(LockKey lock) {
         holds.remove(lock);
         cached.remove(lock);
-        return found.hold;
+        if (lock.isSet()) {
+            lock.names().forEach(sets::remove);
+        }
     }
 
     /** The thread is told of the loss, and may acquire the lock again from now on. */
     private void markTold(LockKey lock, int unlocksLeft, LossReason lost) {
-        Reentrant ended = holds.remove(lock);
-        cached.remove(lock);
+        Reentrant ended = holds.get(lock);
+        forget(lock);
         if (ended != null) {
             ended.hold.markTold();
         }
@@ -209,7 +244,7 @@ final class ThreadOwner {
 
     private static IllegalMonitorStateException notHeld(LockKey lock, @Nullable LossReason lost) {
         return lost != null
-                ? new LockLostException(lock.name().value(), lost)
+                ? new LockLostException(lock.toString(), lost)
                 : new IllegalMonitorStateException(
                         "this thread does not hold the lock \"%s\"; only the thread that locked it can unlock it"
                                 .formatted(lock));

@@ -255,6 +255,10 @@ final class FakeCluster implements Transport {
         return received.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    long clockMillis() {
+        return locks.clockMillis();
+    }
+
     boolean isHeld(String name) {
         return locks.isHeld(name);
     }

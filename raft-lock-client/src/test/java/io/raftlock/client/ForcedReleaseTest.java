@@ -90,6 +90,26 @@ class ForcedReleaseTest extends CachingClient {
     }
 
     @Test
+    void anExtensionThatTheClusterHasCappedIsNotTrustedThoughTheRecallWasLost() throws Exception {
+        LockGrant grant = plainGrant();
+        long clockMillis = cluster.clockMillis();
+        cluster.answersInstead =
+                request ->
+                        request instanceof Request.ExtendHold extend
+                                ? new Response.Granted(
+                                        new Response.Grant(
+                                                extend.number(),
+                                                extend.token(),
+                                                clockMillis + GRACE.toMillis()),
+                                        clockMillis)
+                                : null;
+        thread.run(() -> grant.extend(Duration.ofHours(1)));
+        assertThat(grant.remaining()).isLessThanOrEqualTo(GRACE);
+        loop.advance(GRACE);
+        assertThat(grant.isHeld()).isFalse();
+    }
+
+    @Test
     void aHoldThatMayNoLongerBeDetachedIsReleased() throws Exception {
         LockGrant grant = soon(lock.acquireAsync());
         force();
