@@ -129,6 +129,17 @@ public final class AcquireOptions {
         return longest.plusNanos(999_999).toMillis();
     }
 
+    /** Checks the lifetime of a latch or of a resize, and rounds it up. */
+    static long lifetimeMillis(Duration lifetime) {
+        Objects.requireNonNull(lifetime, "lifetime");
+        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {
+            throw new IllegalArgumentException(
+                    "a lifetime must be more than zero and at most ten years, but was "
+                            + Messages.seconds(lifetime));
+        }
+        return holdMillis("a lifetime", lifetime);
+    }
+
     /**
      * Attaches a text that is shown to anyone who asks for the holder of the lock ({@link
      * RaftLockClient#describe}).

@@ -269,9 +269,7 @@ final class ClientSession implements Lender {
         for (Response.Grant grant : answer.grants()) {
             pushed(grant);
         }
-        for (long number : answer.gone()) {
-            acquires.gone(number, LossReason.NO_LONGER_HELD);
-        }
+        answer.gone().forEach(acquires::vanished);
         holds.warnOfAbandoned();
     }
 
@@ -285,6 +283,14 @@ final class ClientSession implements Lender {
             acquires.granted(call, grant);
         } else {
             keeper.lost(this, LossReason.LEASE_RAN_OUT, "");
+        }
+    }
+
+    /** The cluster has ended a wait. This may overtake the answer that it was queued. */
+    void waitRefused(Response.WaitRefused refused) {
+        AcquireCall call = acquires.find(refused.number());
+        if (call != null) {
+            acquires.refused(call, refused.why());
         }
     }
 

@@ -31,10 +31,38 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public int countDown(int by) {
+        requirePositive(by);
+        return count(by);
+    }
+
+    @Override
+    public int countDown(int by, Duration lifetime) {
+        requirePositive(by);
+        long lifetimeMillis = AcquireOptions.lifetimeMillis(lifetime);
+        Response answer =
+                commands.runWithLifetime(
+                        lockName,
+                        (session, number, answeredUpTo) ->
+                                new Request.CountDownWithLifetime(
+                                        session,
+                                        number,
+                                        answeredUpTo,
+                                        lockName,
+                                        count,
+                                        by,
+                                        lifetimeMillis));
+        return ((Response.Counted) answer).remaining();
+    }
+
+    private static void requirePositive(int by) {
         if (by < 1) {
             throw new IllegalArgumentException("a latch is counted down by at least 1, not " + by);
         }
-        return count(by);
+    }
+
+    @Override
+    public boolean delete() {
+        return commands.delete(lockName, LockMode.Kind.LATCH);
     }
 
     @Override

@@ -45,11 +45,32 @@ record ClusterSemaphore(
                                         session, number, answeredUpTo, lockName, newPermits));
     }
 
+    @Override
+    public void resize(int newPermits, Duration lifetime) {
+        require(newPermits);
+        long lifetimeMillis = AcquireOptions.lifetimeMillis(lifetime);
+        Response unused =
+                commands.runWithLifetime(
+                        lockName,
+                        (session, number, answeredUpTo) ->
+                                new Request.ResizeWithLifetime(
+                                        session,
+                                        number,
+                                        answeredUpTo,
+                                        lockName,
+                                        newPermits,
+                                        lifetimeMillis));
+    }
+
+    @Override
+    public boolean resetPermits() {
+        return commands.delete(lockName, LockMode.Kind.SEMAPHORE);
+    }
+
+    /** Only the cluster knows the number in force, which a resize may have raised. */
     private DistributedLock lock(int wanted) {
-        if (wanted < 1 || wanted > permits) {
-            throw new IllegalArgumentException(
-                    "the semaphore \"%s\" has %d permits, so %d cannot be acquired"
-                            .formatted(lockName, permits, wanted));
+        if (wanted < 1 || wanted > LockMode.MAX_PERMITS) {
+            throw Messages.impossiblePermits(lockName, permits, wanted);
         }
         return taking.apply(wanted);
     }

@@ -5,7 +5,10 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
-/** A request that acquires nothing and concerns no hold. Its promise gets the answer. */
+/**
+ * A request that acquires nothing and concerns no hold. Its promise gets the answer, even a
+ * refusal.
+ */
 final class CommandCall extends NumberedRequest {
     private final LockName name;
     private final Factory factory;
@@ -20,10 +23,6 @@ final class CommandCall extends NumberedRequest {
         this.name = name;
         this.factory = factory;
         this.promise = promise;
-    }
-
-    LockName name() {
-        return name;
     }
 
     CallPromise<Response> promise() {

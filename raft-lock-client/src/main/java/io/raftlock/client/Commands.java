@@ -1,6 +1,9 @@
 package io.raftlock.client;
 
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import java.time.Duration;
@@ -35,8 +38,55 @@ final class Commands {
      * @throws ClusterUnavailableException if the command could not be sent in time: it has no
      *     effect
      * @throws OutcomeUnknownException if it was sent and there is no answer in time
+     * @throws LockRefusedException if the cluster refuses it
      */
     Response run(LockName name, CommandCall.Factory request) {
+        return accepted(name, ask(name, request));
+    }
+
+    /** As {@link #run}, for a command that sets a lifetime. */
+    Response runWithLifetime(LockName name, CommandCall.Factory request) {
+        return accepted(name, understood("set a lifetime for", name, ask(name, request)));
+    }
+
+    /**
+     * Deletes a latch, or the number that a resize has set. Fails as {@link #run} does.
+     *
+     * @return false if there was none
+     */
+    boolean delete(LockName name, LockMode.Kind kind) {
+        Response answer =
+                ask(
+                        name,
+                        (session, number, answeredUpTo) ->
+                                new Request.Delete(session, number, answeredUpTo, name, kind));
+        if (isRefusal(answer, ErrorCode.NOT_HOLDER)) {
+            return false;
+        }
+        String action = kind == LockMode.Kind.LATCH ? "delete the latch" : "reset the semaphore";
+        Response unused = accepted(name, understood(action, name, answer));
+        return true;
+    }
+
+    private static Response understood(String action, LockName name, Response answer) {
+        if (isRefusal(answer, ErrorCode.UNSUPPORTED_VERSION)) {
+            throw Messages.tooOld(action, name);
+        }
+        return answer;
+    }
+
+    private static Response accepted(LockName name, Response answer) {
+        if (answer instanceof Response.Refused refused) {
+            throw Messages.refusal(name, refused);
+        }
+        return answer;
+    }
+
+    private static boolean isRefusal(Response answer, ErrorCode code) {
+        return answer instanceof Response.Refused refused && refused.code() == code;
+    }
+
+    private Response ask(LockName name, CommandCall.Factory request) {
         Calls.requireOffLoop(loop);
         CommandCall call = new CommandCall(name, request, CallPromise.forThisThread());
         try {

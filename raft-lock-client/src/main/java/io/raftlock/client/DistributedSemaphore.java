@@ -25,13 +25,17 @@ public interface DistributedSemaphore {
     /** Returns the name of the semaphore. */
     String name();
 
-    /** Returns how many permits there are in the whole cluster, as given when this was made. */
+    /**
+     * Returns the number of permits that was declared for this object, whatever a resize has set.
+     */
     int permits();
 
     /**
-     * Sets the number of permits for all clients, at once and for good. From then on it counts
-     * whatever number clients give, also after the semaphore was unused for a while. Holds beyond a
-     * lower number stay until they are released. Not interruptible; the interrupt flag stays set.
+     * Sets the number of permits for all clients, at once and until {@link #resetPermits}. From
+     * then on it counts whatever number clients give, also after the semaphore was unused for a
+     * while. Holds beyond a lower number stay until they are released, and calls that wait for more
+     * than the new number fail with {@link IllegalArgumentException}. Not interruptible; the
+     * interrupt flag stays set.
      *
      * @param newPermits from 1 to 1,000,000
      * @throws IllegalArgumentException if the number is out of bounds
@@ -40,6 +44,30 @@ public interface DistributedSemaphore {
      * @throws LockRefusedException if the name is in use as another kind of lock
      */
     void resize(int newPermits);
+
+    /**
+     * Sets the number of permits as {@link #resize(int)} does, and when the cluster resets it. A
+     * later resize with a lifetime replaces that end; one without leaves it as it is.
+     *
+     * @param newPermits from 1 to 1,000,000
+     * @param lifetime from now; more than zero and at most ten years
+     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
+     */
+    default void resize(int newPermits, Duration lifetime) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no lifetimes");
+    }
+
+    /**
+     * Undoes all resizes: the number that clients declare counts again, and the cluster stores
+     * nothing for the semaphore while it is unused. Fails as {@link #resize(int)} does.
+     *
+     * @return false if the semaphore was not resized
+     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
+     */
+    default boolean resetPermits() {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement resetPermits");
+    }
 
     /** Waits for one permit, as {@link #acquire(int, AcquireOptions)} does. */
     default LockGrant acquire() {
@@ -54,10 +82,12 @@ public interface DistributedSemaphore {
     /**
      * Waits for permits as {@link DistributedLock#acquire(AcquireOptions)} does for a lock.
      *
-     * @param permits at least one, and at most all
+     * @param permits at least one, and at most the number in force, which a resize may have changed
      * @param options the longest hold, metadata and more
      * @return the grant, whose release returns the permits
-     * @throws IllegalArgumentException if there are never that many permits
+     * @throws IllegalArgumentException if the semaphore has fewer permits, or is resized to fewer
+     *     during the wait. The cluster decides this, so asynchronous calls report it through their
+     *     future
      * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use with
      *     another number of permits, or as another kind of lock
      */

@@ -1,7 +1,9 @@
 package io.raftlock.client;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Response;
 
 import java.math.BigDecimal;
@@ -29,6 +31,44 @@ final class Messages {
                 RefusalCode.of(refused.code()),
                 "the cluster refused the lock \"%s\": %s"
                         .formatted(name, of(refused) + advice(refused)));
+    }
+
+    /** Returns the exception for an acquire that the cluster has refused. */
+    static RuntimeException refusal(LockRequest lock, Response.Refused refused) {
+        LockMode mode = lock.mode();
+        ErrorCode code = refused.code();
+        if (code == ErrorCode.TOO_MANY_PERMITS) {
+            return new IllegalArgumentException(
+                    "%d permits of the semaphore \"%s\" cannot be acquired: %s"
+                            .formatted(mode.permits(), lock.name(), refused.message()));
+        }
+        if (code == ErrorCode.UNSUPPORTED_VERSION && mode.permits() > mode.limit()) {
+            // An old cluster cannot judge the request, so the declared number decides.
+            return impossiblePermits(lock.name(), mode.limit(), mode.permits());
+        }
+        return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
+                ? latchEnded(lock.name())
+                : refusal(lock.name(), refused);
+    }
+
+    static IllegalArgumentException impossiblePermits(LockName name, int declared, int wanted) {
+        return new IllegalArgumentException(
+                "the semaphore \"%s\" has %d permits, so %d cannot be acquired"
+                        .formatted(name, declared, wanted));
+    }
+
+    static LockRefusedException latchEnded(LockName name) {
+        return new LockRefusedException(
+                RefusalCode.CANCELLED,
+                "the latch \"%s\" was deleted or reached the end of its lifetime before it opened"
+                        .formatted(name));
+    }
+
+    static LockRefusedException tooOld(String action, LockName name) {
+        return new LockRefusedException(
+                RefusalCode.INCOMPATIBLE,
+                "the cluster is too old to %s \"%s\"; upgrade all its nodes"
+                        .formatted(action, name));
     }
 
     private static String advice(Response.Refused refused) {

@@ -165,7 +165,7 @@ final class NodeConnection implements Transport.Listener {
             return;
         }
         long now = loop.nanoTime();
-        if (request.kind().version() > version) {
+        if (request.requiredVersion() > version) {
             loop.execute(() -> handler.answered(TOO_OLD, now));
             return;
         }

@@ -40,8 +40,12 @@ final class OpenCalls {
     }
 
     void failed(AcquireCall call, Supplier<? extends RuntimeException> exception) {
-        boolean isRefused = isMeasured(call) && exception.get() instanceof LockRefusedException;
+        boolean isRefused = isMeasured(call) && isRefusal(exception.get());
         settled(call, isRefused ? ClientMetrics.Outcome.REFUSED : ClientMetrics.Outcome.FAILED);
+    }
+
+    private static boolean isRefusal(RuntimeException thrown) {
+        return thrown instanceof LockRefusedException || thrown instanceof IllegalArgumentException;
     }
 
     /** Whether the time tells something: some calls wait for as long as their program runs. */

@@ -141,8 +141,8 @@ public final class RaftLockClient implements AutoCloseable {
      * <p>If the call fails, the client cancels it, also when it is closed next. The cluster then
      * keeps the reservation, and the call can be repeated. But if the session ends before the
      * cancel arrives, or {@link #close()} does not reach the cluster, a take-up that took effect
-     * ends with the session, and the reservation is gone. Clusters of version 0.2 and older do not
-     * restore it either.
+     * ends with the session, and the reservation is gone. The same holds if a node of the cluster
+     * is too old to restore it.
      *
      * @return empty if its time is over, or it was taken up before
      * @throws ClusterUnavailableException if there is no answer within the request timeout

@@ -33,7 +33,7 @@ public enum RefusalCode {
     LIMIT_REACHED,
     /** The owner holds the lock already, or waits for it. */
     ALREADY_HELD,
-    /** The acquire was cancelled. */
+    /** The acquire was cancelled, or the awaited latch was deleted or has expired. */
     CANCELLED,
     /** The node does not understand this client: one of them is too old. */
     INCOMPATIBLE;
@@ -48,7 +48,7 @@ public enum RefusalCode {
             case ALREADY_HELD -> ALREADY_HELD;
             case QUEUE_FULL -> QUEUE_FULL;
             case TOO_MANY_SESSIONS -> TOO_MANY_SESSIONS;
-            case LIMIT_REACHED, TOO_MANY_PERMITS -> LIMIT_REACHED;
+            case LIMIT_REACHED -> LIMIT_REACHED;
             case WRONG_KIND -> WRONG_KIND;
             case DEADLOCK -> DEADLOCK;
             case UPGRADE_NOT_ALLOWED -> UPGRADE_NOT_ALLOWED;
@@ -57,6 +57,7 @@ public enum RefusalCode {
             case SESSION_EXPIRED,
                     NOT_AVAILABLE,
                     NOT_HOLDER,
+                    TOO_MANY_PERMITS,
                     CANCELLED,
                     ALREADY_COMPLETED,
                     CHANGE_REFUSED ->

@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Response;
 
@@ -194,7 +195,7 @@ final class SessionAcquires {
         if (code == ErrorCode.NOT_AVAILABLE || (code == ErrorCode.NOT_HOLDER && call.isTakeUp())) {
             call.complete(Optional.empty());
         } else {
-            call.fail(() -> Messages.refusal(call.name(), refused));
+            call.fail(() -> Messages.refusal(call.lock(), refused));
         }
     }
 
@@ -226,7 +227,7 @@ final class SessionAcquires {
     }
 
     /**
-     * Sends the acquire again after a pause, under a new number, as the cancel or release of the
+     * Sends the acquire again after a pause, under a new number: the cancel or release of the
      * owner's previous one has to arrive first.
      */
     private void resubmit(AcquireCall call) {
@@ -279,6 +280,26 @@ final class SessionAcquires {
         if (call != null) {
             ended(call);
             lost(call, reason);
+        }
+    }
+
+    /** A keep-alive reports that a wait has ended, and the push that said why was lost. */
+    void vanished(long number) {
+        AcquireCall call = queue.find(number);
+        if (call == null) {
+            return;
+        }
+        LockMode.Kind kind = call.lock().mode().kind();
+        boolean mayBeRefused = kind == LockMode.Kind.SEMAPHORE || call.lock().maxHoldMillis() == 0;
+        if (kind == LockMode.Kind.LATCH) {
+            // Asking again would wait for a new latch of the same name.
+            ended(call);
+            call.fail(() -> Messages.latchEnded(call.name()));
+        } else if (mayBeRefused && mayResubmit(call)) {
+            // The cluster repeats its refusal, if that still applies.
+            resubmit(call);
+        } else {
+            gone(number, LossReason.NO_LONGER_HELD);
         }
     }
 

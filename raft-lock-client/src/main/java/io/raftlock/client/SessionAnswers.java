@@ -119,7 +119,7 @@ final class SessionAnswers {
             extendRefused(extend, refused);
         } else if (request instanceof CommandCall command) {
             sender.settle(command);
-            command.promise().fail(() -> Messages.refusal(command.name(), refused));
+            command.promise().complete(refused);
         } else if (request instanceof RenewCall renew) {
             sender.settle(renew);
             holds.cache().renewed(renew.granted(), refused);

@@ -419,6 +419,8 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
                 // The push may have been long on its way: the answer tells what is left.
                 keepAlive(current);
             }
+        } else if (response instanceof Response.WaitRefused refused) {
+            current.waitRefused(refused);
         } else if (response instanceof Response.HoldEnded ended) {
             current.holdEnded(ended.number(), LossReason.of(ended.reason()));
         } else if (response instanceof Response.SessionEnded ended

@@ -410,7 +410,7 @@ final class FakeCluster implements Transport {
             if (lastCallId == 0 && !(frame.request() instanceof Request.Hello)) {
                 violations.add("no greeting before " + frame);
             }
-            if (frame.request().kind().version() > version) {
+            if (frame.request().requiredVersion() > version) {
                 violations.add("request that the node does not know: " + frame);
             }
             if (version == 1 && frame.knownMembers() != RequestFrame.NOT_ASKED) {

@@ -71,8 +71,15 @@ class SemaphoreTest extends SimulatedClient {
     }
 
     @Test
-    void onlyThePermitsThatExistCanBeAcquired() {
-        for (int wrong : new int[] {0, 4}) {
+    void anOldNodeIsNotAskedForMoreThanTheDeclaredPermits() {
+        assertThat(failureOf(afterAMoment(three.acquireAsync(4, OPTIONS))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("the semaphore \"s\" has 3 permits, so 4 cannot be acquired");
+    }
+
+    @Test
+    void onlyThePermitsThatCanExistAreAskedFor() {
+        for (int wrong : new int[] {0, 1_000_001}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> three.acquire(wrong))
                     .withMessageContaining("has 3 permits");
