@@ -107,6 +107,21 @@ class ClientPageTest extends ThreadedClient {
     }
 
     @Test
+    void aTaskRunsUntilItsCandidateResigns() throws Exception {
+        Candidate candidate =
+                client.election("scheduler")
+                        .lead(
+                                token -> {
+                                    while (!Thread.currentThread().isInterrupted()) {
+                                        store(token);
+                                    }
+                                });
+        awaitOnLoop(() -> !done.isEmpty());
+        candidate.resign();
+        assertThat(isHeld("scheduler")).isFalse();
+    }
+
+    @Test
     void aJobRunsOnceInItsTime() {
         for (int machine = 0; machine < 2; machine++) {
             AcquireOptions hourly = AcquireOptions.defaults().minHold(Duration.ofMinutes(50));

@@ -108,6 +108,8 @@ class ComingFromPageTest extends ThreadedClient {
         client.addSessionListener(sessionListener);
         client.election("scheduler").observe(observer).close();
         client.election("scheduler").campaign(listener).resign();
+        LeaderTask task = token -> {};
+        client.election("scheduler").lead(task).resign();
         client.election("scheduler")
                 .campaign(listener, AcquireOptions.defaults().metadata("10.0.0.7:8080"))
                 .resign();
