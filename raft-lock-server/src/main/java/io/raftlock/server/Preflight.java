@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
 
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class Preflight {
             throw new ConfigException(
                     "data-dir", "%s is a file, expected a directory".formatted(existing));
         }
-        if (isReadOnly(existing)) {
+        if (Disks.isReadOnly(existing)) {
             throw new ConfigException(
                     "data-dir",
                     "%s is on a read-only file system: find out why, and mount it for writing"
@@ -72,14 +73,6 @@ public final class Preflight {
                     "data-dir",
                     "%s is not writable: give it to the user that runs the node"
                             .formatted(existing));
-        }
-    }
-
-    private static boolean isReadOnly(Path existing) {
-        try {
-            return Files.getFileStore(existing).isReadOnly();
-        } catch (IOException unknown) {
-            return false;
         }
     }
 }

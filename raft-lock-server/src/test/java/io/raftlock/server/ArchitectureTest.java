@@ -18,6 +18,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
+import io.raftlock.server.raft.storage.Disks;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -156,6 +158,21 @@ class ArchitectureTest {
                         .toErasure()
                         .isAssignableTo(Comparable.class);
     }
+
+    /** The usual way to ask fails in a chroot whose root is not a mount point. */
+    @ArchTest
+    static final ArchRule fileSystemsAreAskedInOnePlace =
+            noClasses()
+                    .that()
+                    .doNotBelongToAnyOf(Disks.class)
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it asks for a file store or for free space",
+                                    access ->
+                                            access.getName()
+                                                    .matches(
+                                                            "getFileStores?|get(Usable|Free)Space")));
 
     @ArchTest
     static final ArchRule theEngineIsUsedInOnePackage =

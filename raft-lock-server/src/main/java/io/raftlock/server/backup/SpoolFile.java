@@ -1,12 +1,12 @@
 package io.raftlock.server.backup;
 
+import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.raft.storage.ForcedInPieces;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
@@ -58,7 +58,7 @@ final class SpoolFile implements AutoCloseable {
     }
 
     private static void requireRoom(Place place) throws IOException {
-        long free = Files.getFileStore(place.directory()).getUsableSpace();
+        long free = Disks.freeBytes(place.directory());
         if (free < place.spareBytes()) {
             throw new IOException("only %d MiB are free".formatted(free >> 20));
         }

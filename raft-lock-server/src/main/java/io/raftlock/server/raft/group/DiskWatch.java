@@ -1,12 +1,12 @@
 package io.raftlock.server.raft.group;
 
 import io.raftlock.server.raft.storage.DiskSpace;
+import io.raftlock.server.raft.storage.Disks;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -43,16 +43,8 @@ final class DiskWatch implements AutoCloseable {
     interface FreeSpace {
         long bytes() throws IOException;
 
-        /**
-         * Returns the free space of the path's file system. If that seems to be zero, the file
-         * store is asked, which gives a reason; it is not asked first, as it is not found in a
-         * chroot whose root is no mount point.
-         */
         static FreeSpace of(Path path) {
-            return () -> {
-                long usable = path.toFile().getUsableSpace();
-                return usable > 0 ? usable : Files.getFileStore(path).getUsableSpace();
-            };
+            return () -> Disks.freeBytes(path);
         }
     }
 

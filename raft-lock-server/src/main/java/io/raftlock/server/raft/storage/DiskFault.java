@@ -6,7 +6,6 @@ import org.rocksdb.Status;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -56,7 +55,7 @@ public enum DiskFault {
         if (fault == null) {
             return failure.toString();
         }
-        return fault == FULL ? fault.what + ", " + free(path) + " free" : fault.what;
+        return fault == FULL ? fault.what + freeSpace(path) : fault.what;
     }
 
     /** Returns what is wrong with the disk, or null if the failure has another cause. */
@@ -86,19 +85,23 @@ public enum DiskFault {
 
     /** Returns what is visibly wrong with the disk now, or null. */
     public static @Nullable DiskFault seenOn(Path path) {
+        Path existing = existing(path);
+        if (Disks.isReadOnly(existing)) {
+            return READ_ONLY;
+        }
         try {
-            FileStore store = Files.getFileStore(existing(path));
-            if (store.isReadOnly()) {
-                return READ_ONLY;
-            }
-            return store.getUsableSpace() < FULL_BYTES ? FULL : null;
+            return Disks.freeBytes(existing) < FULL_BYTES ? FULL : null;
         } catch (IOException unknown) {
             return null;
         }
     }
 
-    private static String free(Path path) {
-        return DiskSpace.mib(existing(path).toFile().getUsableSpace());
+    private static String freeSpace(Path path) {
+        try {
+            return ", " + DiskSpace.mib(Disks.freeBytes(existing(path))) + " free";
+        } catch (IOException unknown) {
+            return "";
+        }
     }
 
     /** Returns the path, or its nearest parent that exists. */
