@@ -385,6 +385,25 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>properties-maven-plugin</artifactId>
+        <version>1.2.1</version>
+        <executions>
+          <execution>
+            <id>unlinted-tests</id>
+            <goals>
+              <goal>read-project-properties</goal>
+            </goals>
+            <phase>generate-test-sources</phase>
+            <configuration>
+              <files>
+                <file>${maven.multiModuleProjectDirectory}/.mvn/unlinted-tests.properties</file>
+              </files>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
@@ -415,9 +434,13 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <failOnWarning>false</failOnWarning>
               <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial</arg>
+                <!-- Tests hold resources for their effect alone, and pass on any exception. -->
+                <arg>-Xlint:all,-processing,-serial,-try,-varargs</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- Without NullAway: tests pass null on purpose. -->
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.*|.*/io/raftlock/(${unlinted.tests})[.]java -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -549,6 +572,31 @@
       <properties>
         <google-java-format.version>1.30.0</google-java-format.version>
       </properties>
+    </profile>
+    <profile>
+      <!-- What scripts/test runs: all static checks, the tests that are not slow, and one failover. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</excludesFile>
+              <systemPropertyVariables>
+                <simulation.schedules>100</simulation.schedules>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/FailoverCyclesIT.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- For those who only want the jars: no tests, no checks, in a folder of its own. -->

@@ -1,4 +1,5 @@
 # shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # It shares variables with lib.sh and with the scripts.
 # The part of lib.sh that installs tools and builds. Packages come without it.
 
 server_target=$root/raft-lock-server/target
