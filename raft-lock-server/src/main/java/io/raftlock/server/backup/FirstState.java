@@ -1,14 +1,12 @@
 package io.raftlock.server.backup;
 
 import io.raftlock.server.format.Formats;
-import io.raftlock.server.lock.Grant;
-import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Survivors;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -69,6 +67,7 @@ public final class FirstState {
      * @param index of the log at which the state stands
      */
     public static Snapshot of(Snapshot copy, long epochBase, long index, Membership members) {
+        Survivors survivors = new Survivors(copy);
         return new Snapshot(
                 index,
                 0,
@@ -78,32 +77,10 @@ public final class FirstState {
                 members,
                 copy.users(),
                 copy.quotas(),
-                copy.limits(),
-                copy.latches(),
+                survivors.limits(),
+                survivors.latches(),
                 List.of(),
-                reservations(copy));
-    }
-
-    /**
-     * Returns the locks that are taken though no session holds them. Their time goes on with the
-     * new cluster: how much has passed since the copy is not known.
-     */
-    private static List<LockRecord> reservations(Snapshot copy) {
-        List<LockRecord> reservations = new ArrayList<>();
-        for (LockRecord lock : copy.locks()) {
-            for (Grant hold : lock.holds()) {
-                Grant left = hold.withoutSession(copy.clockMillis());
-                if (left != null) {
-                    long leftMillis = Math.max(1, left.deadlineMillis() - copy.clockMillis());
-                    reservations.add(
-                            new LockRecord(
-                                    lock.name(),
-                                    new Grant(left.claim(), left.token(), leftMillis),
-                                    List.of()));
-                }
-            }
-        }
-        return reservations;
+                survivors.reservations());
     }
 
     /**

@@ -37,6 +37,13 @@ final class CommandCodec {
     private static final int RENEW_TOKENS = 22;
     private static final int FORCE_RELEASE = 23;
     private static final int SET_QUOTA = 24;
+    private static final int ACQUIRE_ABOVE_DECLARED = 25;
+    private static final int RESIZE_WITH_LIFETIME = 26;
+    private static final int COUNT_DOWN_WITH_LIFETIME = 27;
+    private static final int DELETE = 28;
+    private static final int FORCE_DELETE = 29;
+    private static final int FORCE_RELEASE_OF_SESSION = 30;
+    private static final int SET_QUOTA_OF_STORED = 31;
 
     private CommandCodec() {}
 
@@ -66,6 +73,13 @@ final class CommandCodec {
             case RENEW_TOKENS -> RENEW_TOKENS;
             case FORCE_RELEASE -> FORCE_RELEASE;
             case SET_QUOTA -> SET_QUOTA;
+            case ACQUIRE_ABOVE_DECLARED -> ACQUIRE_ABOVE_DECLARED;
+            case RESIZE_WITH_LIFETIME -> RESIZE_WITH_LIFETIME;
+            case COUNT_DOWN_WITH_LIFETIME -> COUNT_DOWN_WITH_LIFETIME;
+            case DELETE -> DELETE;
+            case FORCE_DELETE -> FORCE_DELETE;
+            case FORCE_RELEASE_OF_SESSION -> FORCE_RELEASE_OF_SESSION;
+            case SET_QUOTA_OF_STORED -> SET_QUOTA_OF_STORED;
             case MALFORMED -> MALFORMED;
         };
     }
@@ -80,13 +94,17 @@ final class CommandCodec {
             case CHECKPOINT_TTL -> writeCheckpointTtl(out, (Command.CheckpointTtl) command);
             case RESET_TTL -> out.writeLong(((Command.ResetTtl) command).session().value());
             case ACQUIRE -> writeAcquire(out, (Command.Acquire) command);
-            case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING ->
+            case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
                     writeWithOptions(out, (Command.Acquire) command);
             case EXTEND_HOLD -> writeExtendHold(out, (Command.ExtendHold) command);
             case DETACH_HOLD -> writeDetachHold(out, (Command.DetachHold) command);
             case TAKE_UP -> writeTakeUp(out, (Command.TakeUp) command);
-            case RESIZE_SEMAPHORE -> writeResize(out, (Command.ResizeSemaphore) command);
-            case COUNT_DOWN -> writeCountDown(out, (Command.CountDown) command);
+            case RESIZE_SEMAPHORE, RESIZE_WITH_LIFETIME ->
+                    StoredCodec.write(out, (Command.ResizeSemaphore) command);
+            case COUNT_DOWN, COUNT_DOWN_WITH_LIFETIME ->
+                    StoredCodec.write(out, (Command.CountDown) command);
+            case DELETE -> StoredCodec.write(out, (Command.Delete) command);
+            case FORCE_DELETE -> out.writeName(((Command.ForceDelete) command).name());
             case CANCEL_ACQUIRE -> writeCancelAcquire(out, (Command.CancelAcquire) command);
             case RELEASE -> writeRelease(out, (Command.Release) command);
             case EXPIRE_HOLD -> writeExpireHold(out, (Command.ExpireHold) command);
@@ -94,8 +112,10 @@ final class CommandCodec {
             case SET_MEMBERSHIP ->
                     MembershipCodec.write(out, ((Command.SetMembership) command).membership());
             case RENEW_TOKENS -> RecallCodec.write(out, (Command.RenewTokens) command);
-            case FORCE_RELEASE -> RecallCodec.write(out, (Command.ForceRelease) command);
-            case SET_QUOTA -> QuotaCodec.write(out, ((Command.SetQuota) command).quota());
+            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
+                    RecallCodec.write(out, (Command.ForceRelease) command);
+            case SET_QUOTA, SET_QUOTA_OF_STORED ->
+                    QuotaCodec.write(out, ((Command.SetQuota) command).quota());
             case STAMP, MALFORMED -> {}
         }
     }
@@ -109,15 +129,21 @@ final class CommandCodec {
             case EXPIRE_SESSION -> new Command.ExpireSession(readSession(in), in.readLong());
             case ACQUIRE -> readAcquire(in, OptionsCodec.Options.NONE);
             case ACQUIRE_WITH_OPTIONS -> readAcquire(in, OptionsCodec.read(in));
-            case ACQUIRE_WITH_CACHING -> readAcquire(in, OptionsCodec.readWithCaching(in));
+            case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
+                    readAcquire(in, OptionsCodec.readWithCaching(in));
             case RENEW_TOKENS -> RecallCodec.readRenewTokens(in);
-            case FORCE_RELEASE -> RecallCodec.readForceRelease(in);
-            case SET_QUOTA -> new Command.SetQuota(QuotaCodec.read(in));
+            case FORCE_RELEASE -> RecallCodec.readForceRelease(in, false);
+            case FORCE_RELEASE_OF_SESSION -> RecallCodec.readForceRelease(in, true);
+            case SET_QUOTA, SET_QUOTA_OF_STORED -> new Command.SetQuota(QuotaCodec.read(in));
             case EXTEND_HOLD -> readExtendHold(in);
             case DETACH_HOLD -> readDetachHold(in);
             case TAKE_UP -> readTakeUp(in);
-            case RESIZE_SEMAPHORE -> readResize(in);
-            case COUNT_DOWN -> readCountDown(in);
+            case RESIZE_SEMAPHORE -> StoredCodec.readResize(in, false);
+            case RESIZE_WITH_LIFETIME -> StoredCodec.readResize(in, true);
+            case COUNT_DOWN -> StoredCodec.readCountDown(in, false);
+            case COUNT_DOWN_WITH_LIFETIME -> StoredCodec.readCountDown(in, true);
+            case DELETE -> StoredCodec.readDelete(in);
+            case FORCE_DELETE -> new Command.ForceDelete(in.readName());
             case CANCEL_ACQUIRE -> readCancelAcquire(in);
             case RELEASE -> readRelease(in);
             case EXPIRE_HOLD -> new Command.ExpireHold(in.readName(), in.readLong());
@@ -285,6 +311,10 @@ final class CommandCodec {
         long token = in.readLong();
         long secret = in.readLong();
         Command.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
+        if (acquire.kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
+            // Nodes that have only the older formats cannot read such a mode, and all must agree.
+            throw new UnreadableException("a take-up of more permits than are declared");
+        }
         return new Command.TakeUp(
                 acquire.session(),
                 acquire.number(),
@@ -292,35 +322,6 @@ final class CommandCodec {
                 acquire.lock(),
                 token,
                 secret);
-    }
-
-    private static void writeResize(FieldWriter out, Command.ResizeSemaphore resize)
-            throws IOException {
-        writeNumbered(out, resize);
-        out.writeName(resize.name());
-        out.writeInt(resize.permits());
-    }
-
-    private static Command readResize(FieldReader in) throws IOException {
-        return new Command.ResizeSemaphore(
-                readSession(in), in.readLong(), in.readLong(), in.readName(), in.readCount());
-    }
-
-    private static void writeCountDown(FieldWriter out, Command.CountDown down) throws IOException {
-        writeNumbered(out, down);
-        out.writeName(down.name());
-        out.writeInt(down.count());
-        out.writeInt(down.by());
-    }
-
-    private static Command readCountDown(FieldReader in) throws IOException {
-        return new Command.CountDown(
-                readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readCount(),
-                in.readCount());
     }
 
     private static void writeExpireHold(FieldWriter out, Command.ExpireHold expire)

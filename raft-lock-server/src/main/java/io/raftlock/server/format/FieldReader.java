@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
@@ -27,6 +29,8 @@ final class FieldReader {
      * The bytes from here to the buffer's position have been read, but are not in the checksum yet.
      */
     private int unsummed;
+
+    private @Nullable Map<String, String> sharedTexts;
 
     FieldReader(InputStream in) {
         this.in = in;
@@ -78,6 +82,14 @@ final class FieldReader {
         } catch (CharacterCodingException malformed) {
             throw new UnreadableException("text is not UTF-8", malformed);
         }
+    }
+
+    /** Reads text that many records repeat, and returns the same object each time. */
+    String readSharedText() throws IOException {
+        if (sharedTexts == null) {
+            sharedTexts = new HashMap<>();
+        }
+        return sharedTexts.computeIfAbsent(readText(), text -> text);
     }
 
     LockName readName() throws IOException {

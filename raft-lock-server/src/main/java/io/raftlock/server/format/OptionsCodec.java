@@ -63,15 +63,19 @@ final class OptionsCodec {
     }
 
     static Options read(FieldReader in) throws IOException {
-        return read(in, BEFORE_CACHING);
+        return read(in, in.readByte(), BEFORE_CACHING);
     }
 
     static Options readWithCaching(FieldReader in) throws IOException {
-        return read(in, BEFORE_CACHING | CACHED | IN_USE);
+        return readWithCaching(in, in.readByte());
     }
 
-    private static Options read(FieldReader in, int known) throws IOException {
-        int options = in.readByte();
+    /** Reads the options after their first byte. */
+    static Options readWithCaching(FieldReader in, int options) throws IOException {
+        return read(in, options, BEFORE_CACHING | CACHED | IN_USE);
+    }
+
+    private static Options read(FieldReader in, int options, int known) throws IOException {
         if (options > known) {
             throw new UnreadableException("unknown options of an acquire: " + options);
         }

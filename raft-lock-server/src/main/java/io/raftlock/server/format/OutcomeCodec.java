@@ -1,7 +1,6 @@
 package io.raftlock.server.format;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.Outcome;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ final class OutcomeCodec {
     private static final int OVERTAKEN = 9;
     private static final int COUNTED = 10;
     private static final int OVER_QUOTA = 11;
+    private static final int REFUSED_WITH_DETAIL = 12;
 
     private OutcomeCodec() {}
 
@@ -27,6 +27,15 @@ final class OutcomeCodec {
                 && refused.code() == ErrorCode.LIMIT_REACHED
                 && !refused.detail().isEmpty()) {
             out.writeByte(OVER_QUOTA);
+            out.writeText(refused.detail());
+            return;
+        }
+        if (outcome instanceof Outcome.Refused refused
+                && refused.code() != ErrorCode.DEADLOCK
+                && !refused.detail().isEmpty()) {
+            // The rules before format 6 store no such answer.
+            out.writeByte(REFUSED_WITH_DETAIL);
+            out.writeShort(refused.code().code());
             out.writeText(refused.detail());
             return;
         }
@@ -53,6 +62,7 @@ final class OutcomeCodec {
             case RELEASED -> new Outcome.Released();
             case REFUSED -> readRefused(in);
             case OVER_QUOTA -> new Outcome.Refused(ErrorCode.LIMIT_REACHED, in.readText());
+            case REFUSED_WITH_DETAIL -> new Outcome.Refused(in.readErrorCode(), in.readText());
             case COUNTED -> new Outcome.Counted(in.readCount());
             case DONE -> new Outcome.Done();
             case OVERTAKEN -> new Outcome.Overtaken();
@@ -79,8 +89,6 @@ final class OutcomeCodec {
         out.writeShort(refused.code().code());
         if (refused.code() == ErrorCode.DEADLOCK) {
             out.writeText(refused.detail());
-        } else {
-            Invariant.check(refused.detail().isEmpty(), "other refusals have no details");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.server.format;
 
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Recall;
 
@@ -31,10 +32,18 @@ final class RecallCodec {
         out.writeLong(force.token());
         out.writeLong(force.graceMillis());
         out.writeText(force.reason());
+        if (force.kind() == Command.Kind.FORCE_RELEASE_OF_SESSION) {
+            out.writeLong(force.session().value());
+        }
     }
 
-    static Command readForceRelease(FieldReader in) throws IOException {
-        return new Command.ForceRelease(in.readName(), in.readLong(), in.readLong(), in.readText());
+    static Command readForceRelease(FieldReader in, boolean hasSession) throws IOException {
+        return new Command.ForceRelease(
+                in.readName(),
+                in.readLong(),
+                in.readLong(),
+                in.readText(),
+                new SessionId(hasSession ? in.readLong() : 0));
     }
 
     static void write(FieldWriter out, Recall recall) throws IOException {

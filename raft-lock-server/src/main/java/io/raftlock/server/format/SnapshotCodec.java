@@ -1,13 +1,7 @@
 package io.raftlock.server.format;
 
-import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
-import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
@@ -16,7 +10,6 @@ import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
-import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
 import java.io.IOException;
@@ -66,9 +59,11 @@ public final class SnapshotCodec {
         for (SessionRecord session : snapshot.sessions()) {
             writeSession(out, snapshot.format(), session);
         }
+        LockRecordCodec locks = new LockRecordCodec(snapshot.format());
         for (LockRecord lock : snapshot.locks()) {
-            writeLock(out, snapshot.format(), lock);
+            locks.write(out, lock);
         }
+        StoredCodec.write(out, snapshot.format(), snapshot.deferred());
         out.writeChecksum();
         out.flush();
     }
@@ -122,6 +117,7 @@ public final class SnapshotCodec {
         long epochBase = in.readLong();
         int sessionCount = in.readCount();
         int lockCount = in.readCount();
+        LockRecordCodec locks = new LockRecordCodec(format);
         return new Snapshot(
                 appliedIndex,
                 clockMillis,
@@ -136,19 +132,14 @@ public final class SnapshotCodec {
                         ? readList(in.readCount(), () -> QuotaCodec.read(in))
                         : List.of(),
                 hasKinds(format)
-                        ? readList(
-                                in.readCount(),
-                                () -> new SemaphoreLimit(in.readName(), in.readCount()))
+                        ? readList(in.readCount(), () -> StoredCodec.readLimit(in, format))
                         : List.of(),
                 hasKinds(format)
-                        ? readList(
-                                in.readCount(),
-                                () ->
-                                        new LatchRecord(
-                                                in.readName(), in.readCount(), in.readCount()))
+                        ? readList(in.readCount(), () -> StoredCodec.readLatch(in, format))
                         : List.of(),
                 readList(sessionCount, () -> readSession(in, format), isKept),
-                readList(lockCount, () -> readLock(in, format), isKept));
+                readList(lockCount, () -> locks.read(in), isKept),
+                StoredCodec.readDeferred(in, format));
     }
 
     private static void writeSessionless(FieldWriter out, Snapshot snapshot) throws IOException {
@@ -168,14 +159,11 @@ public final class SnapshotCodec {
             }
             out.writeInt(snapshot.limits().size());
             for (SemaphoreLimit limit : snapshot.limits()) {
-                out.writeName(limit.name());
-                out.writeInt(limit.permits());
+                StoredCodec.write(out, snapshot.format(), limit);
             }
             out.writeInt(snapshot.latches().size());
             for (LatchRecord latch : snapshot.latches()) {
-                out.writeName(latch.name());
-                out.writeInt(latch.count());
-                out.writeInt(latch.remaining());
+                StoredCodec.write(out, snapshot.format(), latch);
             }
         } else {
             Invariant.check(
@@ -252,106 +240,15 @@ public final class SnapshotCodec {
         return new SessionRecord.Answer(in.readLong(), OutcomeCodec.read(in));
     }
 
-    private static void writeLock(FieldWriter out, int format, LockRecord lock) throws IOException {
-        out.writeName(lock.name());
-        if (hasKinds(format)) {
-            out.writeInt(lock.holds().size());
-        } else {
-            Invariant.check(lock.holds().size() == 1, "shared holds come with later formats");
-        }
-        for (Grant hold : lock.holds()) {
-            writeClaim(out, format, lock, hold.claim());
-            out.writeLong(hold.token());
-            if (hasKinds(format)) {
-                out.writeLong(hold.sinceMillis());
-            } else {
-                Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
-            }
-            out.writeLong(hold.deadlineMillis());
-            if (hold.claim().lock().terms().isCached()) {
-                out.writeLong(hold.spare().first());
-                out.writeInt(hold.spare().count());
-            }
-        }
-        out.writeInt(lock.waiters().size());
-        for (Claim waiter : lock.waiters()) {
-            writeClaim(out, format, lock, waiter);
-        }
-    }
-
     private static boolean hasKinds(int format) {
         return format >= Snapshot.KINDS_FORMAT;
     }
 
-    private static LockRecord readLock(FieldReader in, int format) throws IOException {
-        LockName name = in.readName();
-        List<Grant> holds =
-                readList(hasKinds(format) ? in.readCount() : 1, () -> readHold(in, format, name));
-        List<Claim> waiters = readList(in.readCount(), () -> readClaim(in, format, name));
-        if (holds.isEmpty() && waiters.isEmpty()) {
-            throw new UnreadableException("a lock that nobody holds or waits for");
-        }
-        return new LockRecord(name, holds, waiters);
-    }
-
-    private static Grant readHold(FieldReader in, int format, LockName name) throws IOException {
-        Claim claim = readClaim(in, format, name);
-        return new Grant(
-                claim,
-                in.readLong(),
-                hasKinds(format) ? in.readLong() : 0,
-                in.readLong(),
-                claim.lock().terms().isCached()
-                        ? new SpareTokens(in.readLong(), in.readCount())
-                        : SpareTokens.NONE);
-    }
-
-    private static void writeClaim(FieldWriter out, int format, LockRecord lock, Claim claim)
-            throws IOException {
-        LockRequest request = claim.lock();
-        Invariant.check(request.names().contains(lock.name()), "a claim is for its lock");
-        Invariant.check(
-                hasRecalls(format) || !request.terms().hasCaching(),
-                "cached locks come with later formats");
-        if (hasKinds(format)) {
-            OptionsCodec.write(out, request);
-            if (request.isSet()) {
-                out.writeName(request.name());
-            }
-        } else {
-            Invariant.check(
-                    request.mode().equals(LockMode.MUTEX)
-                            && request.terms().equals(AcquireTerms.NONE),
-                    "options of an acquire come with later formats");
-        }
-        out.writeLong(claim.session().value());
-        out.writeLong(claim.number());
-        out.writeLong(request.owner());
-        out.writeLong(request.maxHoldMillis());
-        out.writeText(request.metadata());
-    }
-
-    private static Claim readClaim(FieldReader in, int format, LockName lock) throws IOException {
-        OptionsCodec.Options options =
-                hasKinds(format) ? OptionsCodec.readWithCaching(in) : OptionsCodec.Options.NONE;
-        LockName name = options.terms().others().isEmpty() ? lock : in.readName();
-        return new Claim(
-                CommandCodec.readSession(in),
-                in.readLong(),
-                new LockRequest(
-                        name,
-                        in.readLong(),
-                        in.readLong(),
-                        in.readText(),
-                        options.mode(),
-                        options.terms()));
-    }
-
-    private interface Read<T> {
+    interface Read<T> {
         T next() throws IOException;
     }
 
-    private static <T> List<T> readList(int count, Read<T> read) throws IOException {
+    static <T> List<T> readList(int count, Read<T> read) throws IOException {
         return readList(count, read, true);
     }
 

@@ -1,12 +1,17 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The owners that do nothing else until they have the lock that they wait for. */
 final class BlockedOwners {
@@ -30,6 +35,9 @@ final class BlockedOwners {
 
     private final TreeMap<Use, Claim> uses = new TreeMap<>(Use.ORDER);
 
+    /** Those that hold a lock. Crowds of waiters seldom do, so these are few. */
+    private final TreeSet<Owner> holders = new TreeSet<>();
+
     void add(Claim claim) {
         if (claim.lock().terms().isUntimed()) {
             waits.put(new Wait(claim.owner(), claim.number()), claim);
@@ -46,6 +54,53 @@ final class BlockedOwners {
                 uses.remove(new Use(claim.session(), hold, claim.number()));
             }
         }
+    }
+
+    /** To be called when a wait or a hold of an owner has begun or ended, if it may be blocked. */
+    void update(Owner owner, boolean holdsAnything) {
+        if (holdsAnything && waitOf(owner) != null) {
+            holders.add(owner);
+        } else if (!holders.isEmpty()) {
+            holders.remove(owner);
+        }
+    }
+
+    /**
+     * Returns holds of the lock among which are all of blocked owners, as far as the steps allow.
+     * Looks at the lock's holders or at the blocked holders of any lock, whichever are fewer.
+     *
+     * @param asking an owner that is about to be blocked, or null
+     */
+    List<Grant> holdsOfWaiters(Lock lock, @Nullable Owner asking, WorkBudget.Search search) {
+        List<Grant> found = new ArrayList<>();
+        if (asking != null && lock.kind() != LockMode.Kind.MUTEX) {
+            found.addAll(lock.grantsOf(asking));
+        }
+        // Half of the steps are kept for what the holders wait for.
+        int most = Math.max(1, search.stepsLeft() / 2);
+        if (lock.kind() == LockMode.Kind.MUTEX) {
+            found.addAll(lock.grants());
+        } else if (lock.holdCount() <= holders.size()) {
+            for (Grant hold : lock.grants(most)) {
+                if (search.step() && !hold.claim().owner().equals(asking)) {
+                    found.add(hold);
+                }
+            }
+        } else {
+            Iterator<Owner> owners = holders.iterator();
+            for (int at = 0; at < most && owners.hasNext() && search.step(); at++) {
+                Owner owner = owners.next();
+                if (!owner.equals(asking)) {
+                    found.addAll(lock.grantsOf(owner));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Returns the wait of the owner that has the hold, or uses it if it is cached; or null. */
+    @Nullable Claim waitOfHolder(Grant hold) {
+        return hold.isCached() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
     }
 
     /** Returns what the owner waits for, or null if it may be doing something. */

@@ -4,6 +4,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 
+import java.util.Comparator;
 import java.util.List;
 
 /** An acquire that waits for its lock or holds it. */
@@ -11,6 +12,9 @@ public record Claim(SessionId session, long number, LockRequest lock) {
 
     /** No session has this id. */
     static final SessionId NOBODY = new SessionId(0);
+
+    static final Comparator<Claim> ORDER =
+            Comparator.comparing(Claim::session).thenComparingLong(Claim::number);
 
     /** Returns the claim of a reservation, which can be taken up with the secret if it is not 0. */
     static Claim reservation(LockRequest of, long secret) {
@@ -40,6 +44,19 @@ public record Claim(SessionId session, long number, LockRequest lock) {
     /** Whether the owner has said that it uses this cached hold while it waits. */
     boolean uses(Claim hold) {
         return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
+    }
+
+    /** Whether this claim's owner has the hold, or uses it if it is cached. */
+    boolean isOfHolder(Grant hold) {
+        return hold.isCached() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
+    }
+
+    int permits() {
+        return lock.mode().permits();
+    }
+
+    boolean isUntimed() {
+        return lock.terms().isUntimed();
     }
 
     Owner owner() {

@@ -2,26 +2,40 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 
-import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Grants claims and ends them, so that locks and sessions agree. Owned by the state machine. */
 final class Claims {
     private final Sessions sessions;
     private final Locks locks;
     private final Recalls recalls;
+    private final WorkBudget budget;
+    private final Rules rules;
 
     /** Added to every token. */
     private final long epochBase;
 
     private long clockMillis;
-    private int format;
     private List<Notice> notices = List.of();
     private List<Long> heldMillis = List.of();
 
-    Claims(Sessions sessions, Locks locks, Recalls recalls, long epochBase) {
+    Claims(
+            Sessions sessions,
+            Locks locks,
+            Recalls recalls,
+            WorkBudget budget,
+            Rules rules,
+            long epochBase) {
+        this.budget = budget;
+        this.rules = rules;
         this.sessions = sessions;
         this.locks = locks;
         this.recalls = recalls;
@@ -29,61 +43,70 @@ final class Claims {
     }
 
     /**
-     * Prepares for the next command.
+     * Prepares for the next entry.
      *
      * @param clockMillis the cluster clock
-     * @param format that all members can read
-     * @param effect of the entry, which the command adds to
+     * @param effect of the entry, which its commands add to
      */
-    void begin(long clockMillis, int format, Applied effect) {
+    void begin(long clockMillis, Applied effect) {
         this.clockMillis = clockMillis;
-        this.format = format;
         notices = effect.notices();
         heldMillis = effect.heldMillis();
+    }
+
+    long clockMillis() {
+        return clockMillis;
+    }
+
+    /** Returns the token of a grant at that position. */
+    long tokenAt(LogPosition at) {
+        return epochBase + at.value();
+    }
+
+    /** Returns the client that a reservation of this session is charged to, or null. */
+    @Nullable String charged(Session session) {
+        return rules.tracksHandovers() ? session.usage().name() : null;
     }
 
     /** Ends all holds and waits of sessions that end together. */
     void endAll(LogPosition at, List<Session> ended) {
         // Waits end first, or a lock could pass to a claim that ends too. The next hold would have
         // the same token.
-        List<LockName> awaited = new ArrayList<>();
+        Set<LockName> awaited = new LinkedHashSet<>();
         ended.forEach(session -> endWaits(session, awaited));
         ended.forEach(session -> endHolds(at, session));
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
-    private void endWaits(Session session, List<LockName> awaited) {
-        for (Claim claim : session.claims()) {
-            if (!locks.isHeldBy(claim)) {
-                stopWaiting(session, claim);
-                awaited.addAll(claim.names());
-            }
+    private void endWaits(Session session, Set<LockName> awaited) {
+        for (Claim claim : session.waits()) {
+            stopWaiting(session, claim);
+            awaited.addAll(claim.names());
         }
     }
 
     private void endHolds(LogPosition at, Session session) {
-        for (Claim claim : session.claims()) {
+        for (Claim claim : session.holds()) {
             endHold(at, session, claim);
         }
     }
 
     /**
-     * Ends all waits for locks that their users may no longer acquire, and recalls those that they
-     * cache.
+     * Ends the waits of these sessions for locks that their users may no longer acquire, and
+     * recalls those that they cache.
      */
-    void denyWaits(LogPosition at, Access access) {
-        List<LockName> awaited = new ArrayList<>();
-        for (Session session : sessions.all()) {
-            for (Claim claim : session.claims()) {
-                if (access.mayAcquire(session, claim.names())) {
-                    continue;
-                }
-                if (locks.isHeldBy(claim)) {
+    void denyWaits(LogPosition at, Access access, Collection<Session> affected) {
+        Set<LockName> awaited = new LinkedHashSet<>();
+        Outcome.Refused denied = new Outcome.Refused(ErrorCode.DENIED);
+        for (Session session : affected) {
+            for (Claim claim : session.holds()) {
+                if (!access.mayAcquire(session, claim.names())) {
                     recalls.recall(claim.lock(), notices);
-                } else {
-                    stopWaiting(session, claim);
-                    session.requests()
-                            .update(claim.number(), new Outcome.Refused(ErrorCode.DENIED));
+                }
+            }
+            for (Claim claim : session.waits()) {
+                if (!access.mayAcquire(session, claim.names())) {
+                    refuseWaiter(claim, denied);
                     awaited.addAll(claim.names());
                 }
             }
@@ -91,30 +114,58 @@ final class Claims {
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
+    /** Ends a wait without a grant. Then others may fit: see {@link #admitWaiters}. */
+    void refuseWaiter(Claim claim, Outcome.Refused why) {
+        Session session = sessions.get(claim.session());
+        stopWaiting(session, claim);
+        session.requests().update(claim.number(), why);
+        if (rules.notifiesRefusedWaiters()) {
+            notices.add(new Notice.WaiterRefused(claim.session(), claim.number(), why));
+        }
+    }
+
+    /** Ends as many of the holds as the entry has room for. The leader asks again for the rest. */
     Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
         List<Grant> expired =
                 lock == null
                         ? List.of()
-                        : lock.grants().stream()
-                                .filter(hold -> hold.token() == expire.token())
-                                .filter(hold -> hold.isExpired(clockMillis))
-                                .toList();
-        if (expired.isEmpty()) {
-            return new Outcome.Overtaken();
-        }
+                        : lock.expired(expire.token(), clockMillis, budget.changesLeft());
         for (Grant hold : expired) {
-            Claim claim = hold.claim();
-            if (claim.isReservation()) {
-                locks.passOn(claim, next -> grantWaiter(at, next));
-                continue;
+            if (budget.change(hold.claim())) {
+                expire(at, hold);
             }
-            expire(at, sessions.get(claim.session()), hold);
         }
-        return new Outcome.Done();
+        return expired.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
     }
 
-    private void expire(LogPosition at, Session session, Grant hold) {
+    /** Ends the holds of a lock whose deadline has passed, as many as the entry has room for. */
+    void expireOverdue(LogPosition at, LockName name) {
+        if (!locks.deadlines().hasOverdue(clockMillis)) {
+            return;
+        }
+        Grant hold = firstExpired(name);
+        while (hold != null && budget.change(hold.claim())) {
+            expire(at, hold);
+            hold = firstExpired(name);
+        }
+    }
+
+    private @Nullable Grant firstExpired(LockName name) {
+        Lock lock = locks.find(name);
+        return lock == null ? null : lock.firstExpired(clockMillis);
+    }
+
+    void endReservation(LogPosition at, Grant reservation) {
+        locks.passOn(reservation.claim(), withinBudget(at));
+    }
+
+    private void expire(LogPosition at, Grant hold) {
+        if (hold.isReservation()) {
+            endReservation(at, hold);
+            return;
+        }
+        Session session = sessions.get(hold.claim().session());
         long number = hold.claim().number();
         Recall forced = session.recalls().forced(number);
         if (forced != null) {
@@ -135,19 +186,55 @@ final class Claims {
 
     /** After a wait has ended, those behind it may fit. */
     void admitWaiters(LogPosition at, LockName name) {
+        locks.admit(name, withinBudget(at));
+    }
+
+    /** Grants all waiters that fit, however many they are. */
+    void admitAllWaiters(LogPosition at, LockName name) {
         locks.admit(name, next -> grantWaiter(at, next));
+    }
+
+    /** Goes on with the grants that earlier entries had no room for. */
+    void admitDeferred(LogPosition at) {
+        while (!locks.deferred().isEmpty() && budget.change(1)) {
+            LockName next = locks.deferred().iterator().next();
+            locks.deferred().remove(next);
+            admitWaiters(at, next);
+        }
+    }
+
+    private Locks.Admission withinBudget(LogPosition at) {
+        return next -> budget.change(next) ? grantWaiter(at, next) : null;
+    }
+
+    /** Grants a waiter that passes the sets ahead of it. */
+    void grantOutOfTurn(LogPosition at, Claim waiter) {
+        locks.grantOutOfTurn(grantWaiter(at, waiter));
     }
 
     void stopWaiting(Session session, Claim claim) {
         locks.dequeue(claim);
-        session.waitEnded(claim);
-        session.remove(claim);
+        session.removeWait(claim);
+    }
+
+    /** Ends a hold that its owner never got. A reservation that it took up is restored. */
+    void cancelHold(LogPosition at, Session session, Grant hold) {
+        Claim claim = hold.claim();
+        Grant reservation = hold.takenUp();
+        if (reservation != null
+                && !reservation.isExpired(clockMillis)
+                && session.recalls().forced(claim.number()) == null) {
+            session.remove(claim);
+            locks.replace(hold, reservation);
+        } else {
+            stopHolding(at, session, claim);
+        }
     }
 
     /** Ends a hold that was wanted. The lock may have to stay taken for a while. */
     void endHold(LogPosition at, Session session, Claim claim) {
         Grant hold = locks.grantOf(claim);
-        Grant rest = hold == null ? null : hold.withoutSession(clockMillis);
+        Grant rest = hold == null ? null : hold.withoutSession(clockMillis, charged(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }
@@ -159,16 +246,27 @@ final class Claims {
         }
     }
 
-    void stopHolding(LogPosition at, Session session, Claim claim) {
+    private void stopHolding(LogPosition at, Session session, Claim claim) {
+        if (claim.lock().mode().equals(LockMode.READ) && rules.refusesUpgradeWithoutReadHold()) {
+            Claim upgrade = locks.get(claim.name()).upgrade();
+            if (upgrade != null && upgrade.owner().equals(claim.owner())) {
+                refuseWaiter(
+                        upgrade,
+                        new Outcome.Refused(
+                                ErrorCode.NOT_HOLDER,
+                                "the read lock ended while its upgrade waited"));
+            }
+        }
         session.remove(claim);
-        locks.passOn(claim, next -> grantWaiter(at, next));
+        locks.passOn(claim, withinBudget(at));
     }
 
     private Grant grantWaiter(LogPosition at, Claim next) {
         Grant grant = grant(at, next);
         Outcome.Granted granted = new Outcome.Granted(grant.token(), grant.deadlineMillis());
         Session session = sessions.get(next.session());
-        session.waitEnded(next);
+        session.removeWait(next);
+        session.addHold(next);
         // A retry must learn of the grant, not that the request was queued.
         session.requests().update(next.number(), granted);
         notices.add(
@@ -180,9 +278,8 @@ final class Claims {
     Grant grant(LogPosition at, Claim claim) {
         long deadlineMillis =
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
-        // Older snapshots have no place for it, and all nodes must agree.
-        long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
+        long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.offerTokens(claim);
-        return new Grant(claim, epochBase + at.value(), sinceMillis, deadlineMillis);
+        return new Grant(claim, tokenAt(at), sinceMillis, deadlineMillis);
     }
 }

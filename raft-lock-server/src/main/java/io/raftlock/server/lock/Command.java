@@ -88,6 +88,9 @@ public sealed interface Command {
             implements Numbered {
         @Override
         public Kind kind() {
+            if (lock.mode().permits() > lock.mode().limit()) {
+                return Kind.ACQUIRE_ABOVE_DECLARED;
+            }
             if (lock.terms().hasCaching()) {
                 return Kind.ACQUIRE_WITH_CACHING;
             }
@@ -211,13 +214,27 @@ public sealed interface Command {
         }
     }
 
-    /** Sets the permits of a semaphore, for good. */
+    /**
+     * Sets the permits of a semaphore.
+     *
+     * @param lifetimeMillis after which the number is deleted; 0 leaves its end as it is
+     */
     record ResizeSemaphore(
-            SessionId session, long number, long answeredUpTo, LockName name, int permits)
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            int permits,
+            long lifetimeMillis)
             implements Numbered {
+        public ResizeSemaphore(
+                SessionId session, long number, long answeredUpTo, LockName name, int permits) {
+            this(session, number, answeredUpTo, name, permits, 0);
+        }
+
         @Override
         public Kind kind() {
-            return Kind.RESIZE_SEMAPHORE;
+            return lifetimeMillis == 0 ? Kind.RESIZE_SEMAPHORE : Kind.RESIZE_WITH_LIFETIME;
         }
 
         @Override
@@ -230,18 +247,58 @@ public sealed interface Command {
      * Counts a latch down.
      *
      * @param by how much; 0 only asks
+     * @param lifetimeMillis after which the latch is deleted; 0 leaves its end as it is
      */
     record CountDown(
-            SessionId session, long number, long answeredUpTo, LockName name, int count, int by)
+            SessionId session,
+            long number,
+            long answeredUpTo,
+            LockName name,
+            int count,
+            int by,
+            long lifetimeMillis)
             implements Numbered {
+        public CountDown(
+                SessionId session,
+                long number,
+                long answeredUpTo,
+                LockName name,
+                int count,
+                int by) {
+            this(session, number, answeredUpTo, name, count, by, 0);
+        }
+
         @Override
         public Kind kind() {
-            return Kind.COUNT_DOWN;
+            return lifetimeMillis == 0 ? Kind.COUNT_DOWN : Kind.COUNT_DOWN_WITH_LIFETIME;
         }
 
         @Override
         public List<LockName> used() {
             return List.of(name);
+        }
+    }
+
+    /** Deletes a latch, or the number that was set for a semaphore. */
+    record Delete(
+            SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
+            implements Numbered {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE;
+        }
+
+        @Override
+        public List<LockName> used() {
+            return List.of(name);
+        }
+    }
+
+    /** An operator deletes the latch, the resized number and the reservation of a name. */
+    record ForceDelete(LockName name) implements Command {
+        @Override
+        public Kind kind() {
+            return Kind.FORCE_DELETE;
         }
     }
 
@@ -256,7 +313,7 @@ public sealed interface Command {
         }
     }
 
-    /** Does nothing: the stamp of its entry advances the cluster clock. */
+    /** Advances the cluster clock by the stamp of its entry, and goes on with deferred work. */
     record Stamp() implements Command {
         @Override
         public Kind kind() {
@@ -322,16 +379,27 @@ public sealed interface Command {
      *
      * @param token of the holds to end, or 0 for all
      * @param graceMillis in which they may finish
+     * @param session whose holds to end, or one with the id 0 for any
      */
-    record ForceRelease(LockName name, long token, long graceMillis, String reason)
+    record ForceRelease(
+            LockName name, long token, long graceMillis, String reason, SessionId session)
             implements Command {
+        public ForceRelease(LockName name, long token, long graceMillis, String reason) {
+            this(name, token, graceMillis, reason, Claim.NOBODY);
+        }
+
+        boolean namesSession() {
+            return !session.equals(Claim.NOBODY);
+        }
+
         boolean isFor(Grant hold) {
-            return token == 0 || (hold.token() <= token && token <= hold.lastToken());
+            return (token == 0 || (hold.token() <= token && token <= hold.lastToken()))
+                    && (!namesSession() || session.equals(hold.claim().session()));
         }
 
         @Override
         public Kind kind() {
-            return Kind.FORCE_RELEASE;
+            return namesSession() ? Kind.FORCE_RELEASE_OF_SESSION : Kind.FORCE_RELEASE;
         }
     }
 
@@ -340,7 +408,10 @@ public sealed interface Command {
 
         @Override
         public Kind kind() {
-            return Kind.SET_QUOTA;
+            return quota.resource() == Quota.Resource.LATCHES
+                            || quota.resource() == Quota.Resource.SEMAPHORES
+                    ? Kind.SET_QUOTA_OF_STORED
+                    : Kind.SET_QUOTA;
         }
     }
 
@@ -393,6 +464,15 @@ public sealed interface Command {
         RENEW_TOKENS(Snapshot.RECALLS_FORMAT),
         FORCE_RELEASE(Snapshot.RECALLS_FORMAT),
         SET_QUOTA(Snapshot.RECALLS_FORMAT),
+        /** An acquire of more permits than its client declares for the semaphore. */
+        ACQUIRE_ABOVE_DECLARED(Snapshot.LIFETIMES_FORMAT),
+        RESIZE_WITH_LIFETIME(Snapshot.LIFETIMES_FORMAT),
+        COUNT_DOWN_WITH_LIFETIME(Snapshot.LIFETIMES_FORMAT),
+        DELETE(Snapshot.LIFETIMES_FORMAT),
+        FORCE_DELETE(Snapshot.LIFETIMES_FORMAT),
+        FORCE_RELEASE_OF_SESSION(Snapshot.LIFETIMES_FORMAT),
+        /** A quota of latches or of resized semaphores. */
+        SET_QUOTA_OF_STORED(Snapshot.LIFETIMES_FORMAT),
         MALFORMED(1);
 
         private final int format;

@@ -7,7 +7,7 @@ import io.raftlock.protocol.SessionId;
 import java.util.List;
 import java.util.function.Function;
 
-/** Explains a deadlock to people. */
+/** Explains a deadlock to people. The text is state, so it must not depend on the locale. */
 final class DeadlockText {
     private static final int MAX_LINKS = 6;
     private static final int MAX_NAME_CHARS = 60;
@@ -20,7 +20,7 @@ final class DeadlockText {
         int last = cycle.size() - 1;
         for (int at = 0; at <= last; at++) {
             if (at == MAX_LINKS - 1 && at < last) {
-                text.append("and so on, over %d more owners, to ".formatted(last - at));
+                text.append("and so on, over ").append(last - at).append(" more owners, to ");
                 at = last;
             }
             Deadlocks.Link link = cycle.get(at);
@@ -34,12 +34,14 @@ final class DeadlockText {
 
     private static String owner(Claim claim, Function<SessionId, ClientMetadata> clients) {
         ClientMetadata client = clients.apply(claim.session());
-        return "%s on %s (pid %d, session %s)"
-                .formatted(
-                        shortened(client.name()),
-                        shortened(client.host()),
-                        client.pid(),
-                        claim.session());
+        return shortened(client.name())
+                + " on "
+                + shortened(client.host())
+                + " (pid "
+                + client.pid()
+                + ", session "
+                + claim.session()
+                + ")";
     }
 
     static String shortened(String text) {

@@ -2,7 +2,6 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,33 +10,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Finds owners that would wait for each other for ever. Only a new wait can bring that about, so
- * each is checked before it begins.
+ * One search for owners that would wait for each other for ever.
  *
  * <p>An owner is stuck if it waits without a time limit, and the owners that are not stuck cannot
  * free what it waits for, whatever they do. So a cycle through one permit of a semaphore is no
  * deadlock if somebody else can return another one. Holds that end by themselves never block. A
  * cached lock blocks only while an owner that waits says that it uses it.
+ *
+ * <p>The search follows holders that wait, and never walks a queue. Those ahead in the queue of a
+ * shared lock wait for the same holders, so only their largest request matters. Sets ahead in the
+ * queue of a mutex do not matter at all: see {@link SetPassing}.
  */
 final class Deadlocks {
-    /** How many holds and waits are looked at. A larger deadlock is not found. */
-    private static final int MAX_STEPS = 10_000;
-
-    private final Locks locks;
-    private int steps;
-
-    /** The wait that is being checked. */
-    private @Nullable Claim asking;
-
-    Deadlocks(Locks locks) {
-        this.locks = locks;
-    }
-
     /**
      * One owner waits for another.
      *
@@ -47,158 +34,199 @@ final class Deadlocks {
      */
     record Link(LockName lock, Claim by, boolean isHold) {}
 
+    /** An owner that waits, and the locks in this search that it holds. */
+    private static final class Waiter {
+        private final Owner owner;
+        private final Claim wait;
+        private final List<Held> holds = new ArrayList<>();
+        private boolean isStuck = true;
+
+        private Waiter(Claim wait) {
+            this.wait = wait;
+            owner = wait.owner();
+        }
+    }
+
+    private record Held(Awaited of, Waiter by, Claim claim) {}
+
+    /** A lock that somebody in this search waits for, and those of its holders that wait. */
+    private static final class Awaited {
+        private final Lock lock;
+        private final List<Held> holds = new ArrayList<>();
+
+        /** The permits of the holders that are still taken to be stuck. */
+        private long stuckPermits;
+
+        private Awaited(Lock lock) {
+            this.lock = lock;
+        }
+    }
+
+    private final Locks locks;
+    private final BlockedOwners blocked;
+    private final WorkBudget.Search search;
+    private final Waiter asking;
+    private final LinkedHashMap<Owner, Waiter> byOwner = new LinkedHashMap<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private final LinkedHashMap<LockName, Awaited> awaited = new LinkedHashMap<>();
+
+    private Deadlocks(Locks locks, BlockedOwners blocked, WorkBudget.Search search, Claim claim) {
+        this.locks = locks;
+        this.blocked = blocked;
+        this.search = search;
+        asking = new Waiter(claim);
+        byOwner.put(asking.owner, asking);
+        waiters.add(asking);
+    }
+
     /**
-     * Returns a cycle of waits that the claim would close, from the claim on, or an empty list if
-     * its locks can become free.
+     * Returns a cycle of waits that the claim closes, from the claim on. It is empty if the claim's
+     * locks can become free, or the search runs out of steps.
+     *
+     * @param claim which waits, or is about to
      */
-    List<Link> closedBy(Claim claim) {
-        steps = 0;
-        asking = claim;
-        LinkedHashMap<Owner, Claim> stuck = new LinkedHashMap<>();
-        stuck.put(claim.owner(), claim);
-        ArrayDeque<Claim> open = new ArrayDeque<>(List.of(claim));
-        boolean isCycle = false;
-        while (!open.isEmpty()) {
-            for (Link link : blockers(open.remove())) {
-                Owner owner = link.by().owner();
-                isCycle |= owner.equals(claim.owner());
-                Claim wait = stuck.containsKey(owner) ? null : locks.blockedOwners().waitOf(owner);
-                if (wait != null) {
-                    stuck.put(owner, wait);
-                    open.add(wait);
-                }
-            }
-        }
-        if (!isCycle) {
-            return List.of();
-        }
-        boolean isSmaller = true;
-        while (isSmaller) {
-            isSmaller = stuck.values().removeIf(wait -> canEnd(wait, stuck));
-        }
-        return steps < MAX_STEPS && stuck.containsKey(claim.owner())
-                ? cycle(claim, stuck)
+    static List<Link> closedBy(
+            Claim claim, Locks locks, BlockedOwners blocked, WorkBudget.Search search) {
+        Deadlocks deadlocks = new Deadlocks(locks, blocked, search, claim);
+        deadlocks.collect();
+        return !deadlocks.asking.holds.isEmpty() && deadlocks.isAskingStuck()
+                ? deadlocks.cycle()
                 : List.of();
     }
 
-    /** Returns who must do something before the claim can have its locks. */
-    private List<Link> blockers(Claim claim) {
-        List<Link> blockers = new ArrayList<>();
-        for (LockName name : claim.names()) {
-            Lock lock = locks.find(name);
-            if (lock == null) {
-                continue;
-            }
-            for (Grant hold : holds(lock)) {
-                if (!hold.claim().owner().equals(claim.owner())) {
-                    blockers.add(new Link(name, hold.claim(), true));
+    /** Finds all that the claim waits for. A part of it can hide a deadlock, but not feign one. */
+    private void collect() {
+        for (int at = 0; at < waiters.size(); at++) {
+            for (LockName name : waiters.get(at).wait.names()) {
+                if (!search.step()) {
+                    return;
+                }
+                Lock lock = awaited.containsKey(name) ? null : locks.find(name);
+                // Anybody may open a latch.
+                if (lock != null && lock.kind() != LockMode.Kind.LATCH) {
+                    Awaited next = new Awaited(lock);
+                    awaited.put(name, next);
+                    blocked.holdsOfWaiters(lock, asking.owner, search)
+                            .forEach(hold -> addHold(next, hold));
                 }
             }
-            for (Claim ahead : ahead(claim, lock)) {
-                blockers.add(new Link(name, ahead, false));
-            }
         }
-        return blockers;
     }
 
-    /** Whether the claim gets its locks once the owners that are not stuck have finished. */
-    private boolean canEnd(Claim claim, Map<Owner, Claim> stuck) {
-        for (LockName name : claim.names()) {
-            Lock lock = locks.find(name);
-            if (lock == null) {
-                continue;
-            }
-            int taken = 0;
-            for (Grant hold : holds(lock)) {
-                Owner owner = hold.claim().owner();
-                if (!owner.equals(claim.owner()) && stuck.containsKey(owner)) {
-                    taken += hold.claim().lock().mode().permits();
-                }
-            }
-            if (taken + claim.lock().mode().permits() > lock.limit()
-                    || ahead(claim, lock).stream().anyMatch(stuck::containsValue)) {
-                return false;
-            }
+    private void addHold(Awaited lock, Grant hold) {
+        Claim wait = hold.hasDeadline() ? null : waitOfHolder(hold);
+        if (wait == null) {
+            return;
         }
-        return true;
+        Waiter holder = byOwner.get(wait.owner());
+        if (holder == null) {
+            holder = new Waiter(wait);
+            byOwner.put(holder.owner, holder);
+            waiters.add(holder);
+        }
+        Held held = new Held(lock, holder, hold.claim());
+        holder.holds.add(held);
+        lock.holds.add(held);
+        lock.stuckPermits += hold.claim().permits();
     }
 
-    /** Returns the holds that end only by their owners. */
-    private List<Grant> holds(Lock lock) {
-        steps += lock.holdCount();
-        return steps > MAX_STEPS
-                ? List.of()
-                : lock.grants().stream()
-                        .filter(hold -> !hold.hasDeadline())
-                        .flatMap(this::asUsed)
-                        .toList();
-    }
-
-    /** Returns the hold as that of the owner who uses it, or nothing if a recall can end it. */
-    private Stream<Grant> asUsed(Grant hold) {
-        if (!hold.isCached()) {
-            return Stream.of(hold);
-        }
-        Claim cached = hold.claim();
-        Claim user =
-                asking != null && asking.uses(cached)
-                        ? asking
-                        : locks.blockedOwners().userOf(cached);
-        if (user == null) {
-            return Stream.empty();
-        }
-        LockRequest used = new LockRequest(cached.name(), user.lock().owner(), 0, "");
-        return Stream.of(
-                new Grant(new Claim(cached.session(), cached.number(), used), hold.token(), 0));
+    private @Nullable Claim waitOfHolder(Grant hold) {
+        return asking.wait.isOfHolder(hold) ? asking.wait : blocked.waitOfHolder(hold);
     }
 
     /**
-     * Returns the claims ahead in the queue that may never be granted. Waiters for a mutex alone
-     * wait for the same holder, which is a blocker already.
+     * Lets every waiter finish that can. Those found last depend on the fewest, so they go first.
      */
-    private List<Claim> ahead(Claim claim, Lock lock) {
-        if ((lock.kind() == LockMode.Kind.MUTEX && !lock.isAwaitedBySets())
-                || lock.isUpgrade(claim)) {
-            return List.of();
-        }
-        steps += lock.waiterCount();
-        if (steps > MAX_STEPS) {
-            return List.of();
-        }
-        List<Claim> ahead = new ArrayList<>();
-        for (Claim waiter : lock.waiting()) {
-            if (waiter.equals(claim)) {
-                break;
-            }
-            if (waiter.lock().terms().isUntimed()) {
-                ahead.add(waiter);
+    private boolean isAskingStuck() {
+        boolean hasChanged = true;
+        while (hasChanged && asking.isStuck) {
+            hasChanged = false;
+            for (int at = waiters.size() - 1; at >= 0; at--) {
+                Waiter waiter = waiters.get(at);
+                if (!search.step()) {
+                    return false;
+                }
+                if (waiter.isStuck && !isBlocked(waiter)) {
+                    waiter.isStuck = false;
+                    waiter.holds.forEach(held -> held.of.stuckPermits -= held.claim.permits());
+                    hasChanged = true;
+                }
             }
         }
-        return ahead;
+        return asking.isStuck;
     }
 
-    /** Returns the shortest way back to the claim's owner through those that are stuck. */
-    private List<Link> cycle(Claim claim, Map<Owner, Claim> stuck) {
-        record Path(@Nullable Path before, Link link) {
-            List<Link> links() {
-                List<Link> links = before == null ? new ArrayList<>() : before.links();
-                links.add(link);
-                return links;
+    private boolean isBlocked(Waiter waiter) {
+        for (LockName name : waiter.wait.names()) {
+            Awaited lock = search.step() ? awaited.get(name) : null;
+            if (lock != null && lock.stuckPermits > 0 && isBlocked(waiter, lock)) {
+                return true;
             }
         }
+        return false;
+    }
 
+    private boolean isBlocked(Waiter waiter, Awaited awaitedLock) {
+        Lock lock = awaitedLock.lock;
+        Claim upgrade =
+                asking.wait.name().equals(lock.name()) && lock.isUpgrade(asking.wait)
+                        ? asking.wait
+                        : lock.upgrade();
+        if (upgrade != null && upgrade.isUntimed()) {
+            // It is ahead of all others, and waits for every reader but itself.
+            boolean isUpgradeStuck = awaitedLock.stuckPermits > ownPermits(upgrade, awaitedLock);
+            if (isUpgradeStuck || upgrade.equals(waiter.wait)) {
+                return isUpgradeStuck;
+            }
+        }
+        long room = lock.limit() - awaitedLock.stuckPermits;
+        return waiter.wait.permits() > room
+                || lock.hasUntimedAhead(waiter.wait, (int) room, search);
+    }
+
+    /** Returns how many of the stuck permits are the read hold of the owner that upgrades. */
+    private int ownPermits(Claim upgrade, Awaited lock) {
+        Waiter owner = byOwner.get(upgrade.owner());
+        if (owner == null || !owner.isStuck) {
+            return 0;
+        }
+        for (Held held : owner.holds) {
+            if (!search.step() || held.of == lock) {
+                return held.claim.permits();
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the shortest way back to the asking owner through those that are stuck. */
+    private List<Link> cycle() {
+        record Path(@Nullable Path before, @Nullable Link link, Waiter end) {}
+
+        ArrayDeque<Path> open = new ArrayDeque<>(List.of(new Path(null, null, asking)));
         Set<Owner> seen = new LinkedHashSet<>();
-        ArrayDeque<Path> open = new ArrayDeque<>();
-        blockers(claim).forEach(link -> open.add(new Path(null, link)));
+        Set<LockName> passed = new LinkedHashSet<>();
         while (!open.isEmpty()) {
             Path path = open.remove();
-            Owner owner = path.link().by().owner();
-            if (owner.equals(claim.owner())) {
-                return path.links();
+            if (path.end == asking && path.link != null) {
+                ArrayDeque<Link> links = new ArrayDeque<>();
+                for (Path at = path; at != null && at.link != null; at = at.before) {
+                    links.addFirst(at.link);
+                }
+                return List.copyOf(links);
             }
-            Claim wait = stuck.get(owner);
-            if (wait != null && seen.add(owner)) {
-                blockers(wait).forEach(link -> open.add(new Path(path, link)));
+            for (LockName name : path.end.wait.names()) {
+                Awaited lock = awaited.get(name);
+                // The way back from an upgrade can lead through its own lock again.
+                if (lock == null || (path.end != asking && !passed.add(name))) {
+                    continue;
+                }
+                for (Held held : lock.holds) {
+                    boolean isOwn = held.by == path.end;
+                    if (held.by.isStuck && !isOwn && seen.add(held.by.owner)) {
+                        Claim by = held.claim;
+                        open.add(new Path(path, new Link(name, by, true), held.by));
+                    }
+                }
             }
         }
         return List.of();

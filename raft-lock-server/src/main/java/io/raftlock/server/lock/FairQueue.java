@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The waiters of one lock, first come, first served in the order of the log.
@@ -18,24 +17,34 @@ final class FairQueue {
     static final int MAX_WAITERS = 100_000;
 
     private final long generation;
-    private final LinkedHashMap<Owner, Claim> waiters;
+    private final LinkedHashMap<Owner, Place> waiters;
+
+    /** Null until a waiter asks for more than one permit. */
+    private @Nullable LargeRequests large;
+
+    private long lastPlace;
 
     /** How many of the waiters wait for other locks too. */
     private int sets;
 
+    private record Place(Claim claim, long number) {}
+
     /** Makes an empty queue. */
     FairQueue(long generation) {
-        this(generation, Map.of(), 0);
+        this.generation = generation;
+        waiters = new LinkedHashMap<>();
     }
 
-    private FairQueue(long generation, Map<Owner, Claim> waiters, int sets) {
+    private FairQueue(long generation, FairQueue older) {
         this.generation = generation;
-        this.waiters = new LinkedHashMap<>(waiters);
-        this.sets = sets;
+        waiters = new LinkedHashMap<>(older.waiters);
+        large = older.large;
+        lastPlace = older.lastPlace;
+        sets = older.sets;
     }
 
     private FairQueue in(long current) {
-        return current == generation ? this : new FairQueue(current, waiters, sets);
+        return current == generation ? this : new FairQueue(current, this);
     }
 
     boolean isFull() {
@@ -63,8 +72,14 @@ final class FairQueue {
     FairQueue add(Claim claim, long currentGeneration) {
         Invariant.check(!isFull(), "a queue is bounded");
         FairQueue queue = in(currentGeneration);
+        queue.lastPlace++;
         Invariant.check(
-                queue.waiters.put(claim.owner(), claim) == null, "an owner waits once for a lock");
+                queue.waiters.put(claim.owner(), new Place(claim, queue.lastPlace)) == null,
+                "an owner waits once for a lock");
+        if (claim.permits() > 1) {
+            queue.large = queue.large == null ? new LargeRequests() : queue.large;
+            queue.large.add(claim, queue.lastPlace);
+        }
         queue.sets += claim.lock().isSet() ? 1 : 0;
         return queue;
     }
@@ -72,22 +87,40 @@ final class FairQueue {
     /** Returns the queue without the claim. */
     FairQueue remove(Claim claim, long currentGeneration) {
         FairQueue queue = in(currentGeneration);
-        Invariant.check(queue.waiters.remove(claim.owner()) != null, "a waiter is in its queue");
+        Place place = queue.waiters.remove(claim.owner());
+        if (place == null) {
+            throw new IllegalStateException("invariant broken: a waiter is in its queue");
+        }
+        if (queue.large != null) {
+            queue.large.remove(claim, place.number());
+        }
         queue.sets -= claim.lock().isSet() ? 1 : 0;
         return queue;
     }
 
     /** Returns the first waiter, or null if there is none. */
     @Nullable Claim head() {
-        Iterator<Claim> inOrder = waiters.values().iterator();
-        return inOrder.hasNext() ? inOrder.next() : null;
-    }
-
-    List<Claim> copy() {
-        return List.copyOf(waiters.values());
+        Iterator<Place> inOrder = waiters.values().iterator();
+        return inOrder.hasNext() ? inOrder.next().claim() : null;
     }
 
     List<Claim> first(int most) {
-        return most >= size() ? copy() : waiters.values().stream().limit(most).toList();
+        return waiters.values().stream().limit(most).map(Place::claim).toList();
+    }
+
+    /** Returns the waiters that ask for more than so many permits, which is at least 1. */
+    List<Claim> above(int permits) {
+        return large == null ? List.of() : large.above(permits);
+    }
+
+    /**
+     * Whether an untimed waiter ahead of the claim asks for more than so many permits, which is at
+     * least 1. All are ahead of a claim that does not wait yet.
+     */
+    boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {
+        Place own = waiters.get(claim.owner());
+        return large != null
+                && large.hasUntimedAbove(
+                        permits, own == null ? Long.MAX_VALUE : own.number(), search);
     }
 }

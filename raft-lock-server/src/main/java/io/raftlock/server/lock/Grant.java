@@ -9,9 +9,22 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis from when the leader may end the hold, on the cluster clock; 0 for never
  * @param spare the newest that its client has got
+ * @param handover of a reservation or a hold that took one up, since format 6; otherwise null
  */
 public record Grant(
-        Claim claim, long token, long sinceMillis, long deadlineMillis, SpareTokens spare) {
+        Claim claim,
+        long token,
+        long sinceMillis,
+        long deadlineMillis,
+        SpareTokens spare,
+        @Nullable Handover handover) {
+
+    /** Makes a hold that has not passed through a reservation. */
+    public Grant(
+            Claim claim, long token, long sinceMillis, long deadlineMillis, SpareTokens spare) {
+        this(claim, token, sinceMillis, deadlineMillis, spare, null);
+    }
+
     /** Makes a hold that is not cached. */
     public Grant(Claim claim, long token, long sinceMillis, long deadlineMillis) {
         this(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE);
@@ -38,7 +51,7 @@ public record Grant(
     }
 
     Grant with(SpareTokens next) {
-        return new Grant(claim, token, sinceMillis, deadlineMillis, next);
+        return new Grant(claim, token, sinceMillis, deadlineMillis, next, handover);
     }
 
     boolean hasDeadline() {
@@ -52,24 +65,78 @@ public record Grant(
     /** Returns until when the lock stays taken at least, or 0. */
     long minEndMillis() {
         long minHoldMillis = claim.lock().terms().minHoldMillis();
-        return minHoldMillis == 0 ? 0 : sinceMillis + minHoldMillis;
+        return Math.max(
+                minHoldMillis == 0 ? 0 : sinceMillis + minHoldMillis,
+                handover == null ? 0 : handover.minEndMillis());
     }
 
-    /** Returns what remains if the hold's session ends now: a reservation, or null. */
-    public @Nullable Grant withoutSession(long clockMillis) {
+    /**
+     * Returns what remains if the hold's session ends now: a reservation, or null.
+     *
+     * @param client as for {@link #reserved}
+     */
+    @Nullable Grant withoutSession(long clockMillis, @Nullable String client) {
         if (isReservation()) {
             return this;
         }
-        return minEndMillis() > clockMillis ? reserved(minEndMillis(), 0) : null;
+        return minEndMillis() > clockMillis ? reserved(minEndMillis(), 0, client) : null;
     }
 
     /** Returns the same hold with another end. */
     Grant until(long endMillis) {
-        return new Grant(claim, token, sinceMillis, endMillis, spare);
+        return new Grant(claim, token, sinceMillis, endMillis, spare, handover);
     }
 
-    /** Returns the reservation that follows this hold. */
-    Grant reserved(long untilMillis, long secret) {
-        return new Grant(Claim.reservation(claim.lock(), secret), token, sinceMillis, untilMillis);
+    /**
+     * Returns the reservation that follows this hold.
+     *
+     * @param client that is charged for it; null before format 6, which has no handovers
+     */
+    Grant reserved(long untilMillis, long secret, @Nullable String client) {
+        return new Grant(
+                Claim.reservation(claim.lock(), secret),
+                token,
+                sinceMillis,
+                untilMillis,
+                SpareTokens.NONE,
+                client == null ? null : new Handover(client, minEndMillis(), null));
+    }
+
+    /** Returns this reservation with another end and without its secret. */
+    Grant revoked(long untilMillis) {
+        return new Grant(
+                Claim.reservation(claim.lock(), 0),
+                token,
+                sinceMillis,
+                untilMillis,
+                spare,
+                handover);
+    }
+
+    /** Returns this hold as the one that replaces the reservation. */
+    Grant takingUp(Grant reservation) {
+        return new Grant(
+                claim,
+                token,
+                sinceMillis,
+                deadlineMillis,
+                spare,
+                new Handover("", reservation.minEndMillis(), reservation));
+    }
+
+    /** Returns the reservation that this hold has replaced, or null. */
+    @Nullable Grant takenUp() {
+        return handover == null ? null : handover.takenUp();
+    }
+
+    /** Returns this reservation as lists show it. */
+    StoredEntry toEntry() {
+        return new StoredEntry(
+                claim.name(),
+                StoredEntry.Kind.RESERVATION,
+                handover == null ? "" : handover.client(),
+                1,
+                0,
+                deadlineMillis);
     }
 }

@@ -2,7 +2,6 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -15,16 +14,22 @@ final class HoldDeadlines {
         }
     }
 
-    private final TreeSet<Deadline> inOrder =
-            new TreeSet<>(
-                    Comparator.comparingLong(Deadline::atMillis)
-                            .thenComparingLong(Deadline::token)
-                            .thenComparing(Deadline::name)
-                            .thenComparing(deadline -> deadline.claim().owner())
-                            .thenComparingLong(deadline -> deadline.claim().number()));
+    private final TreeSet<Deadline> inOrder = new TreeSet<>(HoldDeadlines::compare);
+
+    private static int compare(Deadline one, Deadline other) {
+        int order = Long.compare(one.atMillis, other.atMillis);
+        order = order == 0 ? Long.compare(one.token, other.token) : order;
+        order = order == 0 ? Claim.ORDER.compare(one.claim, other.claim) : order;
+        // All reservations have the same session and number.
+        return order == 0 ? one.name().compareTo(other.name()) : order;
+    }
 
     boolean isEmpty() {
         return inOrder.isEmpty();
+    }
+
+    boolean hasOverdue(long clockMillis) {
+        return !inOrder.isEmpty() && inOrder.first().atMillis() <= clockMillis;
     }
 
     void add(Grant grant) {
@@ -42,9 +47,10 @@ final class HoldDeadlines {
     List<Command.ExpireHold> overdue(long clockMillis, int limit) {
         return inOrder.stream()
                 .takeWhile(deadline -> deadline.atMillis() <= clockMillis)
+                // Any number of holds can share a token.
+                .limit(limit)
                 .map(deadline -> new Command.ExpireHold(deadline.name(), deadline.token()))
                 .distinct()
-                .limit(limit)
                 .toList();
     }
 

@@ -88,6 +88,36 @@ public final class Inventory {
         return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties));
     }
 
+    /** Returns holds of the lock that have this token, as their own or as a spare one. */
+    public List<Grant> holdsWithToken(LockName name, long token, int most) {
+        Lock lock = locks.find(name);
+        return lock == null ? List.of() : lock.withToken(token, most);
+    }
+
+    /**
+     * Offers latches, resized semaphores and reservations in the order of their names, until the
+     * page takes no more. The next call repeats the entries of a name that it took only in part.
+     *
+     * @param afterName what the call before has returned, or an empty text
+     * @return where to go on, or empty at the end
+     */
+    public Optional<String> stored(String afterName, Predicate<StoredEntry> page) {
+        String last = afterName;
+        int visited = 0;
+        for (List<StoredEntry> ofName : locks.stored().after(afterName)) {
+            visited++;
+            if (visited > MAX_VISITED || !ofName.stream().allMatch(page)) {
+                return Optional.of(last);
+            }
+            last = ofName.get(0).name().value();
+        }
+        return Optional.empty();
+    }
+
+    public int storedCount(StoredEntry.Kind kind) {
+        return locks.stored().count(kind);
+    }
+
     /** Returns how many permits a lock has that is in use. */
     public int permits(LockName name) {
         return locks.get(name).limit();

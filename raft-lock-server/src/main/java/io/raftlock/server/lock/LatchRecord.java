@@ -6,6 +6,24 @@ import io.raftlock.protocol.LockName;
  * A latch at one position of the log.
  *
  * @param count from which it is counted down
- * @param remaining until it opens; 0 if it is open, for good
+ * @param remaining until it opens; 0 if it is open
+ * @param client that first counted it down; empty if that was before format 6
+ * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
  */
-public record LatchRecord(LockName name, int count, int remaining) {}
+public record LatchRecord(
+        LockName name, int count, int remaining, String client, long deadlineMillis) {
+
+    /** Makes a latch as the formats before 6 have it. */
+    public LatchRecord(LockName name, int count, int remaining) {
+        this(name, count, remaining, "", 0);
+    }
+
+    boolean isOpen() {
+        return remaining == 0;
+    }
+
+    StoredEntry toEntry() {
+        return new StoredEntry(
+                name, StoredEntry.Kind.LATCH, client, count, remaining, deadlineMillis);
+    }
+}

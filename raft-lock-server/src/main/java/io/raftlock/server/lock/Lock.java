@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A lock with its holds and its queue. It is kept while somebody holds it or waits for it; a free
- * one has waiters only if those ahead wait for other locks too, or for more permits than there are.
+ * one has waiters only if it is a closed latch, a set is first, or their grants are deferred.
  *
  * <p>Immutable, since snapshots share it: each change makes another object, which replaces this
  * one. Only the queue and shared holds may still change, and only while no snapshot has them.
@@ -96,6 +98,38 @@ final class Lock {
         return holds == null ? grant : holds.oldest();
     }
 
+    /** Returns the claim of the oldest hold, or else the first waiter. */
+    Claim oldestClaim() {
+        Grant hold = oldestGrant();
+        return hold == null ? Objects.requireNonNull(head(), "a lock in use") : hold.claim();
+    }
+
+    /** Returns the hold whose deadline passed first, or null if none has passed. */
+    @Nullable Grant firstExpired(long clockMillis) {
+        Grant first = holds == null ? grant : holds.index().firstToEnd();
+        return first != null && first.isExpired(clockMillis) ? first : null;
+    }
+
+    /** Returns expired holds that were granted with this token, the oldest first. */
+    List<Grant> expired(long token, long clockMillis, int most) {
+        if (holds != null) {
+            return holds.index().withToken(token, clockMillis, most);
+        }
+        return grant != null && grant.token() == token && grant.isExpired(clockMillis)
+                ? List.of(grant)
+                : List.of();
+    }
+
+    /** Returns holds that have this token, as their own or as a spare one. */
+    List<Grant> withToken(long token, int most) {
+        if (holds != null) {
+            return holds.index().withToken(token, Long.MAX_VALUE, most);
+        }
+        return grant != null && grant.token() <= token && token <= grant.lastToken()
+                ? List.of(grant)
+                : List.of();
+    }
+
     /** Returns the hold of a mutex without a queue, else null. Any thread may read such a lock. */
     @Nullable Grant uncontendedGrant() {
         return waiters == null ? grant : null;
@@ -135,6 +169,17 @@ final class Lock {
         }
         Grant shared = holds.of(owner, false);
         return shared != null && shared.token() == token ? shared : holds.of(owner, true);
+    }
+
+    /** Returns the owner's holds: at most a reader's and the writer's. */
+    List<Grant> grantsOf(Owner owner) {
+        Stream<Grant> own =
+                holds == null
+                        ? Stream.ofNullable(isHeldBy(owner) ? grant : null)
+                        : Stream.concat(
+                                Stream.ofNullable(holds.of(owner, false)),
+                                Stream.ofNullable(holds.of(owner, true)));
+        return own.toList();
     }
 
     boolean isHeldBy(Claim claim) {
@@ -227,13 +272,31 @@ final class Lock {
         return waiters != null && waiters.hasSets();
     }
 
+    /** Returns the reader that waits to become the writer, or null. */
+    @Nullable Claim upgrade() {
+        return holds == null ? null : holds.upgrade();
+    }
+
+    /** Returns the first waiter, or null if there is none. */
+    @Nullable Claim head() {
+        Claim upgrade = upgrade();
+        return upgrade != null || waiters == null ? upgrade : waiters.head();
+    }
+
     /** Returns the waiter that can hold the lock now, or null if there is none. */
     @Nullable Claim next() {
-        Claim next = holds == null ? null : holds.upgrade();
-        if (next == null) {
-            next = waiters == null ? null : waiters.head();
-        }
+        Claim next = head();
         return next != null && fits(next) ? next : null;
+    }
+
+    /** See {@link FairQueue#above}. */
+    List<Claim> waitingForMoreThan(int permits) {
+        return waiters == null ? List.of() : waiters.above(permits);
+    }
+
+    /** See {@link FairQueue#hasUntimedAhead}. */
+    boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {
+        return waiters != null && waiters.hasUntimedAhead(claim, permits, search);
     }
 
     /** Returns all waiters in their order; a reader that upgrades is the first. */
@@ -244,7 +307,7 @@ final class Lock {
     /** Returns the first waiters. */
     List<Claim> waiting(int most) {
         List<Claim> queue = waiters == null ? List.of() : waiters.first(most);
-        Claim upgrade = holds == null ? null : holds.upgrade();
+        Claim upgrade = upgrade();
         if (upgrade == null) {
             return queue;
         }
@@ -286,8 +349,9 @@ final class Lock {
     }
 
     /**
-     * Returns the lock without the claim's hold. It may be free then, and have waiters. A reader
-     * that waits to become the writer goes to the end of the queue if it has lost its own hold.
+     * Returns the lock without the claim's hold. It may be free then, and have waiters. An upgrade
+     * that loses its read hold goes to the end of the queue, unless it has been refused: see {@link
+     * Rules#refusesUpgradeWithoutReadHold}.
      */
     Lock release(Claim claim, long generation) {
         if (holds == null) {
@@ -301,8 +365,8 @@ final class Lock {
     }
 
     /** Returns the semaphore with another number of permits. */
-    Lock resize(int limit) {
-        return holds == null ? this : with(null, holds.withLimit(limit), waiters);
+    Lock resize(int limit, boolean isInherited) {
+        return holds == null ? this : with(null, holds.withLimit(limit, isInherited), waiters);
     }
 
     private Lock with(
@@ -312,6 +376,7 @@ final class Lock {
     }
 
     LockRecord toRecord() {
-        return new LockRecord(name, grants(), waiting());
+        return new LockRecord(
+                name, grants(), waiting(), holds == null ? 0 : holds.inheritedLimit());
     }
 }

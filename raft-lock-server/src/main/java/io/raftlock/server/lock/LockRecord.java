@@ -10,8 +10,16 @@ import java.util.List;
  *
  * @param holds the oldest first; a mutex has one, or none if a set of locks waits for it
  * @param waiters in the order of the queue
+ * @param inheritedLimit the permits of a semaphore that has been in use since its resized number
+ *     was deleted, and whose claims may declare other numbers; otherwise 0
  */
-public record LockRecord(LockName name, List<Grant> holds, List<Claim> waiters) {
+public record LockRecord(
+        LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {
+
+    public LockRecord(LockName name, List<Grant> holds, List<Claim> waiters) {
+        this(name, holds, waiters, 0);
+    }
+
     public LockRecord(LockName name, Grant hold, List<Claim> waiters) {
         this(name, List.of(hold), waiters);
     }

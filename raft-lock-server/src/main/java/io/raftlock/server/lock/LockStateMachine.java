@@ -19,9 +19,14 @@ import java.util.Optional;
  */
 public final class LockStateMachine {
     private final Access access;
-    private final Sessions sessions = new Sessions();
-    private final Locks locks = new Locks();
-    private final Recalls recalls = new Recalls(sessions, locks);
+    private final Footprint footprint = new Footprint();
+    private final Rules rules;
+    private final WorkBudget budget;
+    private final Sessions sessions;
+    private final Locks locks;
+    private final Recalls recalls;
+    private final Waits waits;
+    private final SetPassing passing;
     private final Quotas quotas;
     private final Inventory inventory;
     private final Claims claims;
@@ -38,7 +43,6 @@ public final class LockStateMachine {
 
     private long appliedIndex;
     private long clockMillis;
-    private int format;
     private Membership membership;
     private List<Notice> notices = new ArrayList<>();
 
@@ -48,39 +52,50 @@ public final class LockStateMachine {
 
     /** Makes a state machine that continues from the snapshot. */
     public LockStateMachine(Snapshot from) {
+        this(from, Capacity.STANDARD);
+    }
+
+    /** Makes a state machine with other bounds than nodes have, for tests. */
+    public LockStateMachine(Snapshot from, Capacity capacity) {
         epochBase = from.epochBase();
+        rules = new Rules(from.format());
+        budget = new WorkBudget(capacity, rules);
+        ClientUsage clients = new ClientUsage();
+        sessions = new Sessions(clients, footprint);
+        locks = new Locks(capacity, rules, clients, footprint);
+        recalls = new Recalls(sessions, locks, rules);
         quotas = new Quotas(from.quotas(), sessions, locks);
-        claims = new Claims(sessions, locks, recalls, epochBase);
-        lockCommands = new LockCommands(sessions, locks, recalls, quotas, claims);
+        claims = new Claims(sessions, locks, recalls, budget, rules, epochBase);
+        waits = new Waits(sessions, locks, claims, budget, rules);
+        passing = new SetPassing(sessions, locks, claims, budget, from.deferred());
+        lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, passing, rules);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
         graceEndMillis = from.graceEndMillis();
-        format = from.format();
         membership = from.membership();
         access = new Access(from.users());
-        sessionCommands = new SessionCommands(sessions, access, quotas, claims, epochBase);
+        sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epochBase);
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
-            sessions.add(new Session(saved, sessions.join(client)));
+            sessions.add(new Session(saved, sessions.join(client), sessions.blocked()));
         }
-        from.limits().forEach(limit -> locks.limits().set(limit.name(), limit.permits()));
+        from.limits().forEach(locks.limits()::put);
         from.latches().forEach(locks.latches()::put);
         from.locks().forEach(this::restore);
+        locks.deferred().addAll(from.deferred().admissions());
     }
 
     private void restore(LockRecord saved) {
         locks.restore(saved);
         for (Grant hold : saved.holds()) {
             if (!hold.isReservation() && Locks.isCounted(hold.claim(), saved.name())) {
-                sessions.get(hold.claim().session()).add(hold.claim());
+                sessions.get(hold.claim().session()).addHold(hold.claim());
             }
         }
         for (Claim waiter : saved.waiters()) {
             if (Locks.isCounted(waiter, saved.name())) {
-                Session session = sessions.get(waiter.session());
-                session.add(waiter);
-                session.waitBegan(waiter);
+                sessions.get(waiter.session()).addWait(waiter);
             }
         }
     }
@@ -95,9 +110,13 @@ public final class LockStateMachine {
         Applied effect = new Applied(outcomes, notices, new ArrayList<>());
         lockCommands.begin(clockMillis, notices);
         sessionCommands.begin(clockMillis, notices);
+        claims.begin(clockMillis, effect);
+        budget.beginEntry();
         for (Command command : entry.commands()) {
-            claims.begin(clockMillis, format, effect);
-            outcomes.add(apply(LogPosition.of(index, outcomes.size()), command));
+            LogPosition at = LogPosition.of(index, outcomes.size());
+            budget.beginCommand();
+            outcomes.add(apply(at, command));
+            passing.afterCommand(at);
         }
         long firstSpare = epochBase + LogPosition.of(index, 0).value() + outcomes.size();
         recalls.entryEnded(new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()));
@@ -118,6 +137,10 @@ public final class LockStateMachine {
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     ACQUIRE_WITH_CACHING,
+                    ACQUIRE_ABOVE_DECLARED,
+                    RESIZE_WITH_LIFETIME,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    DELETE,
                     RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
@@ -128,11 +151,13 @@ public final class LockStateMachine {
                     COUNT_DOWN ->
                     applyOnce(at, (Command.Numbered) command);
             case EXPIRE_HOLD -> claims.expireHold(at, (Command.ExpireHold) command);
-            case FORCE_RELEASE ->
+            case FORCE_DELETE ->
+                    lockCommands.stored().forceDelete(at, ((Command.ForceDelete) command).name());
+            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
-            case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
-            case STAMP -> new Outcome.Done();
-            case RAISE_FORMAT -> raiseFormat((Command.RaiseFormat) command);
+            case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
+            case STAMP -> doDeferredWork(at);
+            case RAISE_FORMAT -> raiseFormat(at, (Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
             case CHANGE_USER -> sessionCommands.changeUser(at, (Command.ChangeUser) command);
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
@@ -156,19 +181,20 @@ public final class LockStateMachine {
                 clockMillis,
                 epochBase,
                 graceEndMillis,
-                format,
+                rules.format(),
                 membership,
                 access.snapshot(),
                 quotas.table().all(),
                 locks.limits().snapshot(),
                 locks.latches().snapshot(),
                 sessions.snapshot(),
-                locks.snapshot());
+                locks.snapshot(),
+                passing.snapshot(List.copyOf(locks.deferred())));
     }
 
     /** The newest format of entries and snapshots that all members can read. */
     public int format() {
-        return format;
+        return rules.format();
     }
 
     /** Who belongs to the cluster, and the change of it that is under way. */
@@ -225,12 +251,9 @@ public final class LockStateMachine {
 
     /** Returns the cached holds that the acquire would meet if it were applied now. */
     public List<Grant> cachedHolds(Command.Acquire acquire) {
-        Session session = sessions.find(acquire.session());
-        boolean isNew =
-                session != null
-                        && session.requests().answerTo(acquire.number()) == null
-                        && access.mayAcquire(session, acquire.used());
-        return isNew ? recalls.cachedHolds(acquire.lock()) : List.of();
+        return isNew(acquire) && access.mayAcquire(sessions.get(acquire.session()), acquire.used())
+                ? recalls.cachedHolds(acquire.lock())
+                : List.of();
     }
 
     /** Returns how many of the held locks are cached. */
@@ -241,6 +264,33 @@ public final class LockStateMachine {
     /** Returns how many wait for the lock that most wait for. */
     public int longestQueue() {
         return locks.queues().longest();
+    }
+
+    /** Returns an estimate of the heap that the state takes. */
+    public long footprintBytes() {
+        return footprint.bytes();
+    }
+
+    /** Whether the command is new, and would make the state larger if it took effect now. */
+    public boolean addsState(Command command) {
+        if (command instanceof Command.OpenSession open) {
+            return sessions.find(open.secret()) == null;
+        }
+        if (!(command instanceof Command.Numbered request) || !isNew(request)) {
+            return false;
+        }
+        if (request instanceof Command.CountDown down) {
+            return (down.by() > 0 || !rules.storesOnlyWhatWasWritten())
+                    && !locks.latches().has(down.name());
+        }
+        return request instanceof Command.ResizeSemaphore resize
+                ? !locks.limits().has(resize.name())
+                : request instanceof Command.Acquire;
+    }
+
+    private boolean isNew(Command.Numbered request) {
+        Session session = sessions.find(request.session());
+        return session != null && session.requests().answerTo(request.number()) == null;
     }
 
     public int sessionCount() {
@@ -257,7 +307,17 @@ public final class LockStateMachine {
 
     /** Whether anything ends by the cluster clock, so that an idle log needs stamps. */
     public boolean hasDeadlines() {
-        return !locks.deadlines().isEmpty() || sessions.haveCheckpoints() || isInGracePeriod();
+        return !locks.deadlines().isEmpty()
+                || locks.stored().hasDeadlines()
+                || sessions.haveCheckpoints()
+                || isInGracePeriod();
+    }
+
+    /** Whether a {@link Command.Stamp} at that time would have work to do. */
+    public boolean hasDeferredWork(long clockMillis) {
+        return !locks.deferred().isEmpty()
+                || locks.stored().firstExpired(clockMillis) != null
+                || (rules.letsHoldersPassSets() && passing.isReviewDue(clockMillis));
     }
 
     private boolean isInGracePeriod() {
@@ -371,11 +431,24 @@ public final class LockStateMachine {
         return outcome;
     }
 
-    private Outcome raiseFormat(Command.RaiseFormat raise) {
-        if (raise.format() <= format) {
+    private Outcome doDeferredWork(LogPosition at) {
+        claims.admitDeferred(at);
+        lockCommands.stored().expireSome(at, budget);
+        if (rules.letsHoldersPassSets()) {
+            passing.reviewIfDue(at);
+        }
+        return new Outcome.Done();
+    }
+
+    private Outcome raiseFormat(LogPosition at, Command.RaiseFormat raise) {
+        if (raise.format() <= rules.format()) {
             return new Outcome.Overtaken();
         }
-        format = raise.format();
+        boolean wasFormat6 = rules.isFormat6();
+        rules.raise(raise.format());
+        if (rules.isFormat6() && !wasFormat6) {
+            Format6Migration.run(at, locks, claims, waits);
+        }
         return new Outcome.Done();
     }
 

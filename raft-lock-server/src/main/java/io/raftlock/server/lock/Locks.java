@@ -4,12 +4,17 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Quota;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Function;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The locks that somebody holds or waits for, with their queues. Any other takes no memory. A lock
@@ -22,17 +27,48 @@ final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
     private final LockChunks inOrder = new LockChunks();
     private final HoldDeadlines deadlines = new HoldDeadlines();
-    private final BlockedOwners blockedOwners = new BlockedOwners();
-    private final SemaphoreLimits limits = new SemaphoreLimits();
-    private final Latches latches = new Latches();
     private final PrefixUsage prefixes = new PrefixUsage();
     private final QueueLengths queues = new QueueLengths();
+    private final SetPasses passes = new SetPasses(this);
+    private final StoredIndex stored;
+    private final SemaphoreLimits limits;
+    private final Latches latches;
+    private final Footprint footprint;
+    private final Rules rules;
+
+    /** Mutexes that are free although several wait, since the first is a set that is blocked. */
+    private final TreeSet<LockName> keptFree = new TreeSet<>();
+
+    /** Waiters that the current command may have put into a cycle with a set. */
+    private final List<Claim> newlyBlocked = new ArrayList<>();
+
+    /** See {@link Deferred#admissions}. */
+    private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
+
     private int free;
     private int cached;
     private int waiters;
 
     /** Rises with each snapshot; see {@link FairQueue}. */
     private long generation;
+
+    /** Makes the grants of waiters. */
+    interface Admission {
+        /** Returns the waiter's grant, or null if it has to wait for a later entry. */
+        @Nullable Grant grant(Claim waiter);
+    }
+
+    Locks(Capacity capacity, Rules rules, ClientUsage clients, Footprint footprint) {
+        this.rules = rules;
+        this.footprint = footprint;
+        stored = new StoredIndex(clients, prefixes, footprint);
+        limits = new SemaphoreLimits(capacity.semaphores(), stored);
+        latches =
+                new Latches(
+                        capacity.latches(),
+                        stored,
+                        name -> rules.storesOnlyWhatWasWritten() && byName.containsKey(name));
+    }
 
     int heldCount() {
         return byName.size() - free;
@@ -55,7 +91,7 @@ final class Locks {
     }
 
     void countUnder(String prefix) {
-        prefixes.watch(prefix, byName.values());
+        prefixes.watch(prefix, byName.values(), stored);
     }
 
     /** See {@link LockChunks#copyAfter}. */
@@ -67,8 +103,39 @@ final class Locks {
         return deadlines;
     }
 
-    BlockedOwners blockedOwners() {
-        return blockedOwners;
+    StoredIndex stored() {
+        return stored;
+    }
+
+    SetPasses passes() {
+        return passes;
+    }
+
+    NavigableSet<LockName> keptFree() {
+        return keptFree;
+    }
+
+    /** Returns the waiters that may have come into a cycle with a set since the last call. */
+    List<Claim> takeNewlyBlocked() {
+        if (newlyBlocked.isEmpty()) {
+            return List.of();
+        }
+        List<Claim> taken = List.copyOf(newlyBlocked);
+        newlyBlocked.clear();
+        return taken;
+    }
+
+    /** Returns the locks whose waiters fit but have not been granted yet, in order. */
+    Set<LockName> deferred() {
+        return deferred;
+    }
+
+    /** Returns the names of all locks but mutexes. Looks at every lock. */
+    List<LockName> sharedLocks() {
+        return byName.values().stream()
+                .filter(lock -> lock.kind() != LockMode.Kind.MUTEX)
+                .map(Lock::name)
+                .toList();
     }
 
     SemaphoreLimits limits() {
@@ -101,14 +168,16 @@ final class Locks {
         return lock;
     }
 
+    /** Returns the owner's hold of the lock with this token, or null. */
+    @Nullable Grant findHold(LockName name, Owner owner, long token) {
+        Lock lock = byName.get(name);
+        Grant hold = lock == null ? null : lock.grantOf(owner, token);
+        return hold != null && hold.token() == token ? hold : null;
+    }
+
     /** Returns the claim's hold, or null if it waits. */
     @Nullable Grant grantOf(Claim claim) {
         return get(claim.name()).grantOf(claim);
-    }
-
-    /** Whether the claim holds its lock; otherwise it waits for it. */
-    boolean isHeldBy(Claim claim) {
-        return grantOf(claim) != null;
     }
 
     // -- what a new claim can have
@@ -160,7 +229,7 @@ final class Locks {
 
     /** Adds the hold of a claim that did not wait. */
     void add(Grant grant) {
-        deadlines.add(grant);
+        holdBegan(grant);
         for (LockName name : grant.claim().names()) {
             Lock lock = byName.get(name);
             if (lock != null) {
@@ -177,7 +246,49 @@ final class Locks {
         inOrder.add(lock);
         byName.put(lock.name(), lock);
         free += lock.isFree() ? 1 : 0;
-        prefixes.addLocks(lock.name(), 1);
+        trackKeptFree(lock);
+        count(lock, 1);
+    }
+
+    private void remove(Lock lock) {
+        inOrder.remove(lock);
+        byName.remove(lock.name());
+        free -= lock.isFree() ? 1 : 0;
+        count(lock, -1);
+    }
+
+    private void count(Lock lock, int more) {
+        prefixes.add(lock.name(), Quota.Resource.LOCKS, more);
+        footprint.add(more * Footprint.ofLock(lock));
+        if (lock.kind() == LockMode.Kind.LATCH) {
+            latches.pinChanged(lock.name());
+        }
+    }
+
+    private void trackKeptFree(Lock lock) {
+        if (lock.isFree() && lock.kind() == LockMode.Kind.MUTEX && lock.waiterCount() > 1) {
+            keptFree.add(lock.name());
+        } else if (!keptFree.isEmpty()) {
+            keptFree.remove(lock.name());
+        }
+    }
+
+    private void holdBegan(Grant hold) {
+        deadlines.add(hold);
+        cached += hold.isCached() ? 1 : 0;
+        footprint.add(Footprint.ofHold(hold));
+        if (hold.isReservation()) {
+            stored.add(hold.toEntry());
+        }
+    }
+
+    private void holdEnded(Grant hold) {
+        deadlines.remove(hold);
+        cached -= hold.isCached() ? 1 : 0;
+        footprint.add(-Footprint.ofHold(hold));
+        if (hold.isReservation()) {
+            stored.remove(hold.toEntry());
+        }
     }
 
     /** Returns a lock of the kind that the claim wants, without holds. */
@@ -196,9 +307,8 @@ final class Locks {
      * Replaces a hold: by one with another deadline, by a reservation, or a reservation by a hold.
      */
     void replace(Grant before, Grant after) {
-        deadlines.remove(before);
-        deadlines.add(after);
-        cached += (after.isCached() ? 1 : 0) - (before.isCached() ? 1 : 0);
+        holdEnded(before);
+        holdBegan(after);
         for (LockName name : before.claim().names()) {
             Lock lock = get(name);
             replace(lock, lock.hold(after, generation));
@@ -219,6 +329,7 @@ final class Locks {
             position = Math.max(position, lock.isUpgrade(claim) ? 1 : longer.waiterCount());
         }
         waitBegan(claim);
+        noteBlocked(claim);
         return position;
     }
 
@@ -233,75 +344,94 @@ final class Locks {
 
     private void waitBegan(Claim claim) {
         waiters++;
-        blockedOwners.add(claim);
+        footprint.add(Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            queues.joined(name);
-            prefixes.addWaiters(name, 1);
+            footprint.add(queues.joined(name) ? Footprint.ofQueue() : 0);
+            prefixes.add(name, Quota.Resource.WAITERS, 1);
         }
     }
 
     private void waitEnded(Claim claim) {
         waiters--;
-        blockedOwners.remove(claim);
+        passes.waitEnded(claim);
+        footprint.add(-Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            queues.left(name);
-            prefixes.addWaiters(name, -1);
+            footprint.add(queues.left(name) ? -Footprint.ofQueue() : 0);
+            prefixes.add(name, Quota.Resource.WAITERS, -1);
         }
     }
 
-    /**
-     * Ends the claim's hold. The waiters that can hold its locks then do.
-     *
-     * @param grant makes the grant of a waiter
-     */
-    void passOn(Claim claim, Function<Claim, Grant> grant) {
+    private void noteBlocked(Claim waiter) {
+        if (!keptFree.isEmpty() && rules.letsHoldersPassSets()) {
+            newlyBlocked.add(waiter);
+        }
+    }
+
+    /** Gives a waiter its locks, which are free, wherever it is in their queues. */
+    void grantOutOfTurn(Grant grant) {
+        dequeue(grant.claim());
+        add(grant);
+    }
+
+    /** Ends the claim's hold. The waiters that can hold its locks then do. */
+    void passOn(Claim claim, Admission admission) {
         Grant ended = grantOf(claim);
         if (ended == null) {
             throw new IllegalStateException("invariant broken: only a holder passes a lock on");
         }
-        cached -= ended.isCached() ? 1 : 0;
-        deadlines.remove(ended);
+        holdEnded(ended);
         for (LockName name : claim.names()) {
             Lock lock = get(name);
-            settle(lock, lock.release(claim, generation), grant);
+            settle(lock, lock.release(claim, generation), admission);
         }
     }
 
-    /** Sets the permits of a lock in use. Then waiters may fit: see {@link #admit}. */
-    void resize(LockName name, int permits) {
+    /**
+     * Sets the permits of a lock in use. Then waiters may fit: see {@link #admit}.
+     *
+     * @param isInherited see {@link LockRecord#inheritedLimit}
+     */
+    void resize(LockName name, int permits, boolean isInherited) {
         Lock lock = byName.get(name);
         if (lock != null) {
-            replace(lock, lock.resize(permits));
+            replace(lock, lock.resize(permits, isInherited));
         }
     }
 
     /** Grants the lock to the waiters that can hold it now, if it is in use. */
-    void admit(LockName name, Function<Claim, Grant> grant) {
+    void admit(LockName name, Admission admission) {
         Lock lock = byName.get(name);
         if (lock != null) {
-            settle(lock, lock, grant);
+            settle(lock, lock, admission);
         }
     }
 
-    private void settle(Lock before, Lock after, Function<Claim, Grant> grant) {
+    private void settle(Lock before, Lock after, Admission admission) {
         Lock now = after;
         for (Claim next = now.next(); next != null; next = now.next()) {
             if (next.lock().isSet() && !isNextElsewhere(next, now.name())) {
                 break;
             }
+            Grant granted = admission.grant(next);
+            if (granted == null) {
+                deferred.add(now.name());
+                break;
+            }
             waitEnded(next);
-            Grant granted = grant.apply(next);
-            deadlines.add(granted);
+            holdBegan(granted);
             now = now.dequeue(next, generation).hold(granted, generation);
             holdElsewhere(granted, now.name());
         }
         if (now.isUnused()) {
-            inOrder.remove(before);
-            byName.remove(now.name());
-            free -= before.isFree() ? 1 : 0;
-            prefixes.addLocks(now.name(), -1);
-        } else if (now != before) {
+            remove(before);
+            return;
+        }
+        if (now != before) {
             replace(before, now);
+        }
+        Claim head = now.isFree() ? now.head() : null;
+        if (head != null && head.lock().isSet()) {
+            noteBlocked(head);
         }
     }
 
@@ -327,6 +457,7 @@ final class Locks {
         inOrder.replace(lock, replacement);
         byName.put(replacement.name(), replacement);
         free += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
+        trackKeptFree(replacement);
     }
 
     // -- snapshots
@@ -334,11 +465,18 @@ final class Locks {
     void restore(LockRecord saved) {
         Claim any = saved.holds().isEmpty() ? saved.waiters().get(0) : saved.holds().get(0).claim();
         Lock lock = unheld(saved.name(), any);
+        if (saved.inheritedLimit() != 0) {
+            lock = lock.resize(saved.inheritedLimit(), true);
+        } else if (lock.kind() == LockMode.Kind.LATCH
+                && !saved.holds().isEmpty()
+                && !rules.storesOnlyWhatWasWritten()) {
+            // It was open when it was granted, and stays so while it is held, even if evicted.
+            lock = lock.resize(LockMode.MAX_PERMITS, false);
+        }
         for (Grant hold : saved.holds()) {
             lock = lock.hold(hold, generation);
             if (isCounted(hold.claim(), saved.name())) {
-                deadlines.add(hold);
-                cached += hold.isCached() ? 1 : 0;
+                holdBegan(hold);
             }
         }
         for (Claim waiter : saved.waiters()) {

@@ -31,6 +31,14 @@ public sealed interface Notice {
         }
     }
 
+    /** The acquire of that number waited, and never will hold its lock. */
+    record WaiterRefused(SessionId session, long number, Outcome.Refused why) implements Notice {
+        @Override
+        public Kind kind() {
+            return Kind.WAITER_REFUSED;
+        }
+    }
+
     /** A hold ended without a release by its owner. */
     record HoldEnded(SessionId session, long number, long token, EndReason reason)
             implements Notice {
@@ -58,6 +66,7 @@ public sealed interface Notice {
         SESSION_ENDED,
         WAITER_GRANTED,
         HOLD_ENDED,
-        HOLD_RECALLED
+        HOLD_RECALLED,
+        WAITER_REFUSED
     }
 }

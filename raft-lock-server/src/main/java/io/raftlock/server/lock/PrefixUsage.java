@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Quota;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Counts locks and waiters under the prefixes that have quotas. */
+/** Counts locks, waiters, latches and semaphores under the prefixes that have quotas. */
 final class PrefixUsage {
     private final LinkedHashMap<String, Usage> byPrefix = new LinkedHashMap<>();
 
@@ -17,17 +18,18 @@ final class PrefixUsage {
     private int[] lengths = {};
 
     /** Begins to count under a prefix. Looks at all locks once. */
-    void watch(String prefix, Collection<Lock> all) {
+    void watch(String prefix, Collection<Lock> all, StoredIndex stored) {
         if (byPrefix.containsKey(prefix)) {
             return;
         }
         Usage usage = new Usage(prefix);
         for (Lock lock : all) {
             if (lock.name().value().startsWith(prefix)) {
-                usage.addLocks(1);
-                usage.addWaiters(lock.waiterCount());
+                usage.add(Quota.Resource.LOCKS, 1);
+                usage.add(Quota.Resource.WAITERS, lock.waiterCount());
             }
         }
+        stored.countUnder(usage);
         byPrefix.put(prefix, usage);
         findLengths();
     }
@@ -45,15 +47,9 @@ final class PrefixUsage {
         return byPrefix.get(prefix);
     }
 
-    void addLocks(LockName name, int more) {
+    void add(LockName name, Quota.Resource resource, int more) {
         if (lengths.length > 0) {
-            of(name).forEach(usage -> usage.addLocks(more));
-        }
-    }
-
-    void addWaiters(LockName name, int more) {
-        if (lengths.length > 0) {
-            of(name).forEach(usage -> usage.addWaiters(more));
+            of(name).forEach(usage -> usage.add(resource, more));
         }
     }
 

@@ -14,16 +14,19 @@ final class QueueLengths {
     /** At each index, how many queues have more waiters than that. None is 0. */
     private final List<Integer> longerThan = new ArrayList<>();
 
-    void joined(LockName name) {
+    /** Returns whether it is the first waiter. */
+    boolean joined(LockName name) {
         int before = byName.merge(name, 1, Integer::sum) - 1;
         if (before == longerThan.size()) {
             longerThan.add(1);
         } else {
             longerThan.set(before, longerThan.get(before) + 1);
         }
+        return before == 0;
     }
 
-    void left(LockName name) {
+    /** Returns whether it was the last waiter. */
+    boolean left(LockName name) {
         int after = byName.merge(name, -1, Integer::sum);
         if (after == 0) {
             byName.remove(name);
@@ -34,6 +37,7 @@ final class QueueLengths {
         } else {
             longerThan.set(after, others);
         }
+        return after == 0;
     }
 
     int longest() {

@@ -10,9 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Holds sessions, locks and waiters against their quotas. Owned by the state machine. */
+/** Checks what clients and prefixes use against their quotas. Owned by the state machine. */
 public final class Quotas {
     static final int MAX_QUOTAS = 1_000;
+
+    private static final List<Quota.Resource> OF_PREFIXES =
+            List.of(
+                    Quota.Resource.LOCKS,
+                    Quota.Resource.WAITERS,
+                    Quota.Resource.LATCHES,
+                    Quota.Resource.SEMAPHORES);
 
     private final Sessions sessions;
     private final Locks locks;
@@ -47,12 +54,11 @@ public final class Quotas {
         if (quota.most() < 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        if (isForPrefix(quota)
-                && quota.resource() != Quota.Resource.LOCKS
-                && quota.resource() != Quota.Resource.WAITERS) {
+        if (isForPrefix(quota) && !OF_PREFIXES.contains(quota.resource())) {
             return new Outcome.Refused(
                     ErrorCode.CHANGE_REFUSED,
-                    "a prefix has quotas of locks and waiters only: set this one for a client");
+                    "a prefix has quotas of locks, waiters, latches and semaphores only:"
+                            + " set this one for a client");
         }
         QuotaTable changed = table.with(quota);
         List<Quota> all = changed.all();
@@ -74,37 +80,40 @@ public final class Quotas {
 
     /** Returns why the client may not open another session, or null. */
     @Nullable Outcome objectionToSession(String client) {
-        Usage usage = sessions.usageOf(client);
-        return objection(
-                Quota.Scope.CLIENT,
-                usage == null ? new Usage(client) : usage,
-                Quota.Resource.SESSIONS,
-                1);
+        return objection(Quota.Scope.CLIENT, sessions.usageOf(client), Quota.Resource.SESSIONS, 1);
     }
 
     /** Returns why the session may not hold or await these locks too, or null. */
     @Nullable Outcome objectionToLocks(Session session, Claim claim) {
         return table.isEmpty()
                 ? null
-                : objection(session, claim, Quota.Resource.LOCKS, name -> locks.find(name) == null);
+                : objection(
+                        session,
+                        claim.names(),
+                        Quota.Resource.LOCKS,
+                        name -> locks.find(name) == null);
     }
 
     /** Returns why the claim may not wait, or null. */
     @Nullable Outcome objectionToWait(Session session, Claim claim) {
         return table.isEmpty()
                 ? null
-                : objection(session, claim, Quota.Resource.WAITERS, name -> true);
+                : objection(session, claim.names(), Quota.Resource.WAITERS, name -> true);
+    }
+
+    /** Returns why the session may not store another latch or resized semaphore, or null. */
+    @Nullable Outcome objectionToStored(Session session, LockName name, Quota.Resource resource) {
+        return objection(session, List.of(name), resource, any -> true);
     }
 
     /**
-     * @param addsToPrefix whether one of the claim's locks counts for its prefixes
+     * @param addsToPrefix whether one of the names counts for its prefixes
      */
     private @Nullable Outcome objection(
             Session session,
-            Claim claim,
+            List<LockName> names,
             Quota.Resource resource,
             Predicate<LockName> addsToPrefix) {
-        List<LockName> names = claim.names();
         LinkedHashMap<String, Integer> more = new LinkedHashMap<>();
         for (LockName name : names) {
             if (addsToPrefix.test(name)) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Leaves locks with their clients, and asks holders to give locks back. Owned by the state machine.
@@ -16,11 +17,13 @@ import java.util.List;
 final class Recalls {
     private final Sessions sessions;
     private final Locks locks;
+    private final Rules rules;
 
     /** Holds that have asked for spare tokens in the entry that is being applied. */
     private final List<Claim> wantTokens = new ArrayList<>();
 
-    Recalls(Sessions sessions, Locks locks) {
+    Recalls(Sessions sessions, Locks locks, Rules rules) {
+        this.rules = rules;
         this.sessions = sessions;
         this.locks = locks;
     }
@@ -81,14 +84,17 @@ final class Recalls {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         Lock lock = locks.find(force.name());
-        List<Grant> holds =
-                lock == null ? List.of() : lock.grants().stream().filter(force::isFor).toList();
+        if (lock != null && isAmbiguous(force, lock)) {
+            return new Outcome.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "several holds share this token: name the session of the one to release");
+        }
+        List<Grant> holds = lock == null ? List.of() : meantBy(force, lock);
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
             if (hold.isReservation()) {
                 // Without its secret, nobody can take it up and so escape.
-                locks.replace(
-                        hold, hold.reserved(Math.min(hold.deadlineMillis(), graceEndMillis), 0));
+                locks.replace(hold, hold.revoked(Math.min(hold.deadlineMillis(), graceEndMillis)));
                 continue;
             }
             Recall before = recallOf(hold.claim());
@@ -102,12 +108,39 @@ final class Recalls {
             }
         }
         return holds.isEmpty()
-                ? new Outcome.Refused(
-                        ErrorCode.NOT_HOLDER,
-                        force.token() == 0
-                                ? "nobody holds the lock"
-                                : "nobody holds the lock with this token: look at it again")
+                ? new Outcome.Refused(ErrorCode.NOT_HOLDER, noHolder(force))
                 : new Outcome.Done();
+    }
+
+    private boolean isAmbiguous(Command.ForceRelease force, Lock lock) {
+        return rules.refusesAmbiguousTokens()
+                && force.token() != 0
+                && !force.namesSession()
+                && lock.withToken(force.token(), 2).size() > 1;
+    }
+
+    private List<Grant> meantBy(Command.ForceRelease force, Lock lock) {
+        Session session = force.namesSession() ? sessions.find(force.session()) : null;
+        Stream<Grant> holds;
+        if (session != null && session.holdCount() < lock.holdCount()) {
+            holds =
+                    session.holds().stream()
+                            .flatMap(claim -> Stream.ofNullable(lock.grantOf(claim)));
+        } else {
+            holds =
+                    (force.token() == 0
+                                    ? lock.grants()
+                                    : lock.withToken(force.token(), Integer.MAX_VALUE))
+                            .stream();
+        }
+        return holds.filter(force::isFor).toList();
+    }
+
+    private static String noHolder(Command.ForceRelease force) {
+        String who = force.namesSession() ? "that session does not hold" : "nobody holds";
+        return force.token() == 0
+                ? who + " the lock"
+                : who + " the lock with this token: look at it again";
     }
 
     private void endBy(Grant hold, long endMillis) {

@@ -36,7 +36,12 @@ final class RequestBounds {
         return isMinValid && (!lock.isSet() || isValidSet(lock));
     }
 
-    private static boolean isDuration(long millis) {
+    /** Whether a semaphore can have so many permits, or a latch such a count. */
+    static boolean isCount(int count) {
+        return count > 0 && count <= LockMode.MAX_PERMITS;
+    }
+
+    static boolean isDuration(long millis) {
         return millis >= 0 && millis <= ProtocolLimits.MAX_HOLD_MILLIS;
     }
 

@@ -2,5 +2,21 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
 
-/** The number of permits that was set for a semaphore while the cluster ran. */
-public record SemaphoreLimit(LockName name, int permits) {}
+/**
+ * The number of permits that was set for a semaphore while the cluster ran.
+ *
+ * @param client that first set it; empty if that was before format 6
+ * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
+ */
+public record SemaphoreLimit(LockName name, int permits, String client, long deadlineMillis) {
+
+    /** Makes a limit as the formats before 6 have it. */
+    public SemaphoreLimit(LockName name, int permits) {
+        this(name, permits, "", 0);
+    }
+
+    StoredEntry toEntry() {
+        return new StoredEntry(
+                name, StoredEntry.Kind.SEMAPHORE, client, permits, 0, deadlineMillis);
+    }
+}

@@ -2,39 +2,67 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
  * The numbers of permits that were set for semaphores while the cluster ran. They take the place of
- * what clients say, and stay when nobody uses the semaphore.
+ * what clients declare, and stay when nobody uses the semaphore.
  */
 final class SemaphoreLimits {
-    static final int MAX_LIMITS = 100_000;
+    private final LinkedHashMap<LockName, SemaphoreLimit> byName = new LinkedHashMap<>();
+    private final int capacity;
+    private final TableShares shares;
+    private final StoredIndex index;
 
-    private final LinkedHashMap<LockName, Integer> byName = new LinkedHashMap<>();
+    SemaphoreLimits(int capacity, StoredIndex index) {
+        this.capacity = capacity;
+        this.index = index;
+        shares = new TableShares(capacity);
+    }
 
-    /** Sets the permits of a semaphore. Returns false if there are too many others. */
-    boolean set(LockName name, int permits) {
-        if (byName.size() == MAX_LIMITS && !byName.containsKey(name)) {
-            return false;
+    boolean isFull() {
+        return byName.size() >= capacity;
+    }
+
+    boolean hasShareFor(String client) {
+        return shares.hasRoomFor(client);
+    }
+
+    void put(SemaphoreLimit limit) {
+        unindex(byName.put(limit.name(), limit));
+        index.add(limit.toEntry());
+        shares.add(limit.client(), 1);
+    }
+
+    void remove(LockName name) {
+        unindex(byName.remove(name));
+    }
+
+    private void unindex(@Nullable SemaphoreLimit limit) {
+        if (limit != null) {
+            index.remove(limit.toEntry());
+            shares.add(limit.client(), -1);
         }
-        byName.put(name, permits);
-        return true;
     }
 
     boolean has(LockName name) {
-        return !byName.isEmpty() && byName.containsKey(name);
+        return find(name) != null;
     }
 
-    /** Returns the permits of a semaphore of which a client says that it has so many. */
+    @Nullable SemaphoreLimit find(LockName name) {
+        return byName.isEmpty() ? null : byName.get(name);
+    }
+
+    /** Returns the permits of a semaphore for which a client declares so many. */
     int limitOf(LockName name, int declared) {
-        return byName.isEmpty() ? declared : byName.getOrDefault(name, declared);
+        SemaphoreLimit limit = find(name);
+        return limit == null ? declared : limit.permits();
     }
 
     List<SemaphoreLimit> snapshot() {
-        return byName.entrySet().stream()
-                .map(each -> new SemaphoreLimit(each.getKey(), each.getValue()))
-                .toList();
+        return List.copyOf(byName.values());
     }
 }

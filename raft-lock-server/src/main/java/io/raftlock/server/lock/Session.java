@@ -1,17 +1,25 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
 final class Session {
-    private static final int MAX_CLAIMS_LOOKED_AT = 100;
+    private static final Comparator<Claim> BY_OWNER =
+            (one, other) -> {
+                int byOwner = Long.compare(one.lock().owner(), other.lock().owner());
+                return byOwner == 0 ? Long.compare(one.number(), other.number()) : byOwner;
+            };
 
     private final SessionId id;
     private final SessionSecret secret;
@@ -24,16 +32,25 @@ final class Session {
     /** Shared by all sessions of its client. */
     private final Usage usage;
 
-    private int waits;
+    private final BlockedOwners blocked;
     private long lastCommand;
 
     /** When the TTL ends on the cluster clock, by its checkpoint; 0 without one. */
     private long deadlineMillis;
 
-    /** What the session holds and waits for, by the number of the acquire. */
-    private final TreeMap<Long, Claim> claims = new TreeMap<>();
+    /** By the number of the acquire. */
+    private final TreeMap<Long, Claim> holds = new TreeMap<>();
 
-    Session(SessionId id, LogPosition at, Command.OpenSession open, Usage usage) {
+    private final TreeMap<Long, Claim> waits = new TreeMap<>();
+    private final TreeSet<Claim> holdsByOwner = new TreeSet<>(BY_OWNER);
+
+    Session(
+            SessionId id,
+            LogPosition at,
+            Command.OpenSession open,
+            Usage usage,
+            BlockedOwners blocked) {
+        this.blocked = blocked;
         this.usage = usage;
         this.id = id;
         secret = open.secret();
@@ -44,7 +61,8 @@ final class Session {
         lastCommand = at.value();
     }
 
-    Session(SessionRecord saved, Usage usage) {
+    Session(SessionRecord saved, Usage usage, BlockedOwners blocked) {
+        this.blocked = blocked;
         this.usage = usage;
         saved.recalls().forEach(recalls::put);
         id = saved.id();
@@ -109,54 +127,81 @@ final class Session {
     }
 
     @Nullable Claim claim(long number) {
-        return claims.get(number);
+        Claim hold = holds.get(number);
+        return hold == null ? waits.get(number) : hold;
     }
 
-    void add(Claim claim) {
-        Invariant.check(claims.put(claim.number(), claim) == null, "a request claims once");
-        usage.addLocks(claim.lockCount());
+    boolean isWaiting(long number) {
+        return waits.containsKey(number);
     }
 
+    void addHold(Claim claim) {
+        Invariant.check(holds.put(claim.number(), claim) == null, "a request claims once");
+        holdsByOwner.add(claim);
+        usage.add(Quota.Resource.LOCKS, claim.lockCount());
+        if (!waits.isEmpty()) {
+            updateBlocked(claim);
+        }
+    }
+
+    /** Removes a hold. */
     void remove(Claim claim) {
-        Invariant.check(claims.remove(claim.number()) != null, "a claim is known to its session");
-        usage.addLocks(-claim.lockCount());
+        Invariant.check(holds.remove(claim.number()) != null, "a hold is known to its session");
+        holdsByOwner.remove(claim);
+        usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
+        if (!waits.isEmpty()) {
+            updateBlocked(claim);
+        }
     }
 
-    void waitBegan(Claim claim) {
-        waits++;
-        usage.addWaiters(claim.lockCount());
+    void addWait(Claim claim) {
+        Invariant.check(waits.put(claim.number(), claim) == null, "a request claims once");
+        usage.add(Quota.Resource.LOCKS, claim.lockCount());
+        usage.add(Quota.Resource.WAITERS, claim.lockCount());
+        blocked.add(claim);
+        updateBlocked(claim);
     }
 
-    void waitEnded(Claim claim) {
-        waits--;
-        usage.addWaiters(-claim.lockCount());
+    void removeWait(Claim claim) {
+        Invariant.check(waits.remove(claim.number()) != null, "a wait is known to its session");
+        usage.add(Quota.Resource.LOCKS, -claim.lockCount());
+        usage.add(Quota.Resource.WAITERS, -claim.lockCount());
+        blocked.remove(claim);
+        updateBlocked(claim);
+    }
+
+    private void updateBlocked(Claim changed) {
+        blocked.update(changed.owner(), hasHolds(changed));
     }
 
     int waitCount() {
-        return waits;
+        return waits.size();
     }
 
     int holdCount() {
-        return claims.size() - waits;
+        return holds.size();
     }
 
-    /**
-     * Whether the owner may hold or await a lock. Looks at a few claims only, as it is asked often.
-     */
-    boolean mayHaveClaims(long owner) {
-        int looked = 0;
-        for (Claim claim : claims.values()) {
-            looked++;
-            if (claim.lock().owner() == owner || looked > MAX_CLAIMS_LOOKED_AT) {
-                return true;
-            }
-        }
-        return false;
+    /** Whether the claim's owner holds any lock. */
+    boolean hasHolds(Claim claim) {
+        Claim last = holdsByOwner.floor(new Claim(id, Long.MAX_VALUE, claim.lock()));
+        return last != null && last.lock().owner() == claim.lock().owner();
     }
 
-    List<Claim> claims() {
-        return List.copyOf(claims.values());
+    /** Returns a copy, in the order of the requests. */
+    List<Claim> holds() {
+        return List.copyOf(holds.values());
+    }
+
+    /** Returns a copy, in the order of the requests. */
+    List<Claim> waits() {
+        return List.copyOf(waits.values());
+    }
+
+    /** Returns a view of the waits with a number above the first, up to the last. */
+    Collection<Claim> waitsBetween(long after, long upTo) {
+        return waits.subMap(after, false, upTo, true).values();
     }
 
     SessionRecord toRecord() {

@@ -14,6 +14,7 @@ final class SessionCommands {
     private final Access access;
     private final Quotas quotas;
     private final Claims claims;
+    private final Rules rules;
 
     /** Added to the id of every session and user. */
     private final long epochBase;
@@ -22,7 +23,13 @@ final class SessionCommands {
     private List<Notice> notices = List.of();
 
     SessionCommands(
-            Sessions sessions, Access access, Quotas quotas, Claims claims, long epochBase) {
+            Sessions sessions,
+            Access access,
+            Quotas quotas,
+            Claims claims,
+            Rules rules,
+            long epochBase) {
+        this.rules = rules;
         this.sessions = sessions;
         this.access = access;
         this.quotas = quotas;
@@ -62,7 +69,12 @@ final class SessionCommands {
             return overQuota;
         }
         Session session =
-                new Session(new SessionId(epochBase + at.value()), at, open, sessions.join(client));
+                new Session(
+                        new SessionId(epochBase + at.value()),
+                        at,
+                        open,
+                        sessions.join(client),
+                        sessions.blocked());
         sessions.add(session);
         notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(session.id(), session.ttlMillis());
@@ -117,11 +129,13 @@ final class SessionCommands {
     /** A session belongs to a user at any time, so it ends with its user. */
     Outcome changeUser(LogPosition at, Command.ChangeUser command) {
         UserChange change = command.change();
+        User before = access.find(change.name());
         Outcome outcome = access.change(epochBase + at.value(), change, sessions.size() > 0);
-        if (change instanceof UserChange.Renew || change instanceof UserChange.Remove) {
-            end(at, sessions.withoutUser(access), EndReason.SESSION_CLOSED);
-        } else if (change instanceof UserChange.Revoke) {
-            claims.denyWaits(at, access);
+        if (change instanceof UserChange.Revoke) {
+            List<Session> own = before == null ? List.of() : sessions.ofUser(before.id());
+            claims.denyWaits(at, access, rules.revokesPerUser() ? own : sessions.all());
+        } else if (before != null && access.find(before.id()) == null) {
+            end(at, sessions.ofUser(before.id()), EndReason.SESSION_CLOSED);
         }
         return outcome;
     }

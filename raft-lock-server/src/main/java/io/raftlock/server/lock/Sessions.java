@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The open sessions, in the order in which the log opened them. */
@@ -18,12 +20,24 @@ final class Sessions {
 
     private final LinkedHashMap<SessionId, Session> byId = new LinkedHashMap<>();
     private final LinkedHashMap<SessionSecret, Session> bySecret = new LinkedHashMap<>();
-    private final LinkedHashMap<String, Usage> byClient = new LinkedHashMap<>();
+    private final TreeMap<Long, Set<Session>> byUser = new TreeMap<>();
+    private final BlockedOwners blocked = new BlockedOwners();
+    private final ClientUsage clients;
+    private final Footprint footprint;
 
     /** For lists in pages. Commands find their sessions faster by hash. */
     private final TreeMap<SessionId, Session> sorted = new TreeMap<>();
 
     private int checkpoints;
+
+    Sessions(ClientUsage clients, Footprint footprint) {
+        this.clients = clients;
+        this.footprint = footprint;
+    }
+
+    BlockedOwners blocked() {
+        return blocked;
+    }
 
     boolean isFull() {
         return byId.size() == MAX_SESSIONS;
@@ -55,14 +69,15 @@ final class Sessions {
         return session == null ? new ClientMetadata("", "", 0) : session.metadata();
     }
 
-    /** Returns what a client uses, or null if it has no session. */
-    @Nullable Usage usageOf(String client) {
-        return byClient.get(client);
+    Usage usageOf(String client) {
+        return clients.of(client);
     }
 
-    /** Returns the counts for a session of this client that is about to be added. */
+    /**
+     * Counts a session of this client that is about to be added, and returns the client's counts.
+     */
     Usage join(String client) {
-        return byClient.computeIfAbsent(client, Usage::new);
+        return clients.add(client, Quota.Resource.SESSIONS, 1);
     }
 
     /** Returns the sessions that were opened after this one, in order. */
@@ -72,7 +87,8 @@ final class Sessions {
 
     void add(Session session) {
         sorted.put(session.id(), session);
-        session.usage().addSessions(1);
+        byUser.computeIfAbsent(session.user(), any -> new LinkedHashSet<>()).add(session);
+        footprint.add(Footprint.ofSession(session.metadata()));
         checkpoints += session.hasCheckpoint() ? 1 : 0;
         Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
         Invariant.check(bySecret.put(session.secret(), session) == null, "a secret is used once");
@@ -83,18 +99,15 @@ final class Sessions {
         byId.remove(session.id());
         bySecret.remove(session.secret());
         sorted.remove(session.id());
-        Usage usage = session.usage();
-        usage.addSessions(-1);
-        if (usage.of(Quota.Resource.SESSIONS) == 0) {
-            byClient.remove(usage.name());
-        }
+        byUser.computeIfPresent(
+                session.user(), (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
+        footprint.add(-Footprint.ofSession(session.metadata()));
+        clients.add(session.usage().name(), Quota.Resource.SESSIONS, -1);
     }
 
-    /** Returns the sessions whose user is gone. Looks at all of them. */
-    List<Session> withoutUser(Access access) {
-        return byId.values().stream()
-                .filter(session -> access.find(session.user()) == null)
-                .toList();
+    /** Returns a copy of the user's sessions, the oldest first. */
+    List<Session> ofUser(long user) {
+        return List.copyOf(byUser.getOrDefault(user, Set.of()));
     }
 
     Collection<Session> all() {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The holds of a lock that can have several, in the order of the log, and the reader that waits to
@@ -18,8 +17,13 @@ import java.util.Map;
 final class SharedHolds {
     private final LockMode.Kind kind;
     private final int limit;
+
+    /** See {@link LockRecord#inheritedLimit}. */
+    private final boolean isLimitInherited;
+
     private final long generation;
-    private final LinkedHashMap<Key, Grant> grants;
+    private final LinkedHashMap<Key, HoldIndex.Aged> grants;
+    private final HoldIndex index;
     private final @Nullable Claim upgrade;
     private int permits;
 
@@ -42,28 +46,46 @@ final class SharedHolds {
      * @param limit permits that the lock has
      */
     SharedHolds(LockMode.Kind kind, int limit, long generation) {
-        this(kind, limit, generation, Map.of(), 0, null);
-    }
-
-    private SharedHolds(
-            LockMode.Kind kind,
-            int limit,
-            long generation,
-            Map<Key, Grant> grants,
-            int permits,
-            @Nullable Claim upgrade) {
         this.kind = kind;
         this.limit = limit;
         this.generation = generation;
-        this.grants = new LinkedHashMap<>(grants);
-        this.permits = permits;
+        isLimitInherited = false;
+        grants = new LinkedHashMap<>();
+        index = new HoldIndex();
+        upgrade = null;
+    }
+
+    /**
+     * Makes the next version. It shares the holds with the older one if that has its generation.
+     */
+    private SharedHolds(
+            SharedHolds older,
+            long generation,
+            int limit,
+            boolean isLimitInherited,
+            @Nullable Claim upgrade) {
+        this.limit = limit;
+        this.isLimitInherited = isLimitInherited;
+        this.generation = generation;
         this.upgrade = upgrade;
+        kind = older.kind;
+        grants = generation == older.generation ? older.grants : new LinkedHashMap<>(older.grants);
+        index = older.index;
+        permits = older.permits;
     }
 
     private SharedHolds in(long current) {
         return current == generation
                 ? this
-                : new SharedHolds(kind, limit, current, grants, permits, upgrade);
+                : new SharedHolds(this, current, limit, isLimitInherited, upgrade);
+    }
+
+    HoldIndex index() {
+        return index;
+    }
+
+    int inheritedLimit() {
+        return isLimitInherited ? limit : 0;
     }
 
     LockMode.Kind kind() {
@@ -84,25 +106,27 @@ final class SharedHolds {
     }
 
     List<Grant> first(int most) {
-        return most >= size()
-                ? List.copyOf(grants.values())
-                : grants.values().stream().limit(most).toList();
+        return grants.values().stream().limit(most).map(HoldIndex.Aged::hold).toList();
     }
 
     /** Returns the hold that began first, or null if there is none. */
     @Nullable Grant oldest() {
-        return grants.isEmpty() ? null : grants.values().iterator().next();
+        return grants.isEmpty() ? null : grants.values().iterator().next().hold();
     }
 
     /** Returns the claim's hold, or null if it has none. */
     @Nullable Grant of(Claim claim) {
-        Grant found = grants.get(Key.of(claim));
+        Grant found = holdOf(grants.get(Key.of(claim)));
         return found != null && found.claim().equals(claim) ? found : null;
     }
 
     /** Returns the owner's hold, or null if it has none. */
     @Nullable Grant of(Owner owner, boolean isWriter) {
-        return grants.get(new Key(owner, isWriter));
+        return holdOf(grants.get(new Key(owner, isWriter)));
+    }
+
+    private static @Nullable Grant holdOf(HoldIndex.@Nullable Aged aged) {
+        return aged == null ? null : aged.hold();
     }
 
     /** Returns how many permits all holds have together. */
@@ -127,26 +151,32 @@ final class SharedHolds {
     /** Returns the holds with this one, in place of the one that its claim had before. */
     SharedHolds with(Grant grant, long currentGeneration) {
         SharedHolds holds = in(currentGeneration);
-        Grant before = holds.grants.put(Key.of(grant.claim()), grant);
-        holds.permits += permits(grant) - permits(before);
+        Key key = Key.of(grant.claim());
+        HoldIndex.Aged before = holds.grants.get(key);
+        holds.grants.put(key, index.add(grant, before));
+        holds.permits += permits(grant) - permits(holdOf(before));
         return holds;
     }
 
     SharedHolds without(Claim claim, long currentGeneration) {
         SharedHolds holds = in(currentGeneration);
-        Grant ended = holds.grants.remove(Key.of(claim));
-        Invariant.check(ended != null, "a hold is known");
+        HoldIndex.Aged removed = holds.grants.remove(Key.of(claim));
+        if (removed == null) {
+            throw new IllegalStateException("invariant broken: a hold is known");
+        }
+        index.remove(removed);
+        Grant ended = removed.hold();
         holds.permits -= permits(ended);
         return holds;
     }
 
     /** Returns the same holds with another reader that waits to become the writer, or with none. */
     SharedHolds withUpgrade(@Nullable Claim claim) {
-        return new SharedHolds(kind, limit, generation, grants, permits, claim);
+        return new SharedHolds(this, generation, limit, isLimitInherited, claim);
     }
 
     /** Returns the same holds of a lock with another number of permits. */
-    SharedHolds withLimit(int permitsOfLock) {
-        return new SharedHolds(kind, permitsOfLock, generation, grants, permits, upgrade);
+    SharedHolds withLimit(int permitsOfLock, boolean isInherited) {
+        return new SharedHolds(this, generation, permitsOfLock, isInherited, upgrade);
     }
 }

@@ -28,7 +28,8 @@ public record Snapshot(
         List<SemaphoreLimit> limits,
         List<LatchRecord> latches,
         List<SessionRecord> sessions,
-        List<LockRecord> locks) {
+        List<LockRecord> locks,
+        Deferred deferred) {
 
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
@@ -43,6 +44,9 @@ public record Snapshot(
 
     /** The format that added cached locks, forced release and quotas. */
     public static final int RECALLS_FORMAT = 5;
+
+    /** The format that added lifetimes and deletion, and changed several {@link Rules rules}. */
+    public static final int LIFETIMES_FORMAT = 6;
 
     /** The state before the first entry. */
     public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
@@ -84,6 +88,36 @@ public record Snapshot(
                 List.of(),
                 sessions,
                 locks);
+    }
+
+    /** Makes a snapshot without deferred work. */
+    public Snapshot(
+            long appliedIndex,
+            long clockMillis,
+            long epochBase,
+            long graceEndMillis,
+            int format,
+            Membership membership,
+            List<User> users,
+            List<Quota> quotas,
+            List<SemaphoreLimit> limits,
+            List<LatchRecord> latches,
+            List<SessionRecord> sessions,
+            List<LockRecord> locks) {
+        this(
+                appliedIndex,
+                clockMillis,
+                epochBase,
+                graceEndMillis,
+                format,
+                membership,
+                users,
+                quotas,
+                limits,
+                latches,
+                sessions,
+                locks,
+                Deferred.NONE);
     }
 
     /** Returns a number that no token is above that was granted up to here. */

@@ -2,12 +2,16 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.Quota;
 
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** How much a client, or the locks under a prefix, use of what quotas bound. */
 final class Usage {
+    private static final int CODES =
+            Stream.of(Quota.Resource.values()).mapToInt(Quota.Resource::code).max().orElse(0) + 1;
+
     private final String name;
-    private int sessions;
-    private int locks;
-    private int waiters;
+    private final int[] byCode = new int[CODES];
 
     Usage(String name) {
         this.name = name;
@@ -17,25 +21,16 @@ final class Usage {
         return name;
     }
 
-    void addSessions(int more) {
-        sessions += more;
-    }
-
-    void addLocks(int more) {
-        locks += more;
-    }
-
-    void addWaiters(int more) {
-        waiters += more;
+    void add(Quota.Resource resource, int more) {
+        byCode[resource.code()] += more;
     }
 
     /** Returns the amount; 0 of what only the leader counts. */
     int of(Quota.Resource resource) {
-        return switch (resource) {
-            case SESSIONS -> sessions;
-            case LOCKS -> locks;
-            case WAITERS -> waiters;
-            case CONNECTIONS, REQUESTS, LATCHES, SEMAPHORES -> 0;
-        };
+        return byCode[resource.code()];
+    }
+
+    boolean isZero() {
+        return IntStream.of(byCode).allMatch(amount -> amount == 0);
     }
 }

@@ -41,6 +41,7 @@ public final class FrontEnd {
             case SESSION_STARTED -> {}
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
             case WAITER_GRANTED -> waiterGranted((Notice.WaiterGranted) notice);
+            case WAITER_REFUSED -> {}
             case HOLD_ENDED -> holdEnded((Notice.HoldEnded) notice);
             case HOLD_RECALLED -> holdRecalled((Notice.HoldRecalled) notice);
         }

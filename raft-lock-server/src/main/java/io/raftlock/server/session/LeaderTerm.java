@@ -330,8 +330,18 @@ final class LeaderTerm {
         for (Command.ExpireHold overdue : overdueHolds(clockMillis)) {
             if (room > 0 && expiringHolds.add(overdue)) {
                 room--;
-                propose(overdue, result -> expiringHolds.remove(overdue));
+                propose(overdue, verdict -> holdExpiryEnded(overdue, verdict));
             }
+        }
+    }
+
+    /**
+     * More holds may be overdue than were in flight, and they should not wait for the next tick.
+     */
+    private void holdExpiryEnded(Command.ExpireHold proposed, Verdict verdict) {
+        expiringHolds.remove(proposed);
+        if (expiringHolds.isEmpty() && verdict.kind() == Verdict.Kind.DONE) {
+            expireHolds(log.read(LockStateMachine::clockMillis));
         }
     }
 
@@ -339,17 +349,28 @@ final class LeaderTerm {
         return log.read(state -> state.overdueHolds(clockMillis, MAX_EXPIRING));
     }
 
-    /** Stamps an idle log, which bounds by how much a failover can prolong a lease. */
+    /**
+     * Stamps a log that has deferred work, or is idle: that bounds by how much a failover can
+     * prolong a lease.
+     */
     void stamp(long clockMillis) {
         if (stampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {
             return;
         }
         stampInFlight = true;
-        propose(new Command.Stamp(), result -> stampInFlight = false);
+        propose(new Command.Stamp(), this::stampEnded);
+    }
+
+    private void stampEnded(Verdict verdict) {
+        stampInFlight = false;
+        if (verdict.kind() == Verdict.Kind.DONE) {
+            stamp(log.read(LockStateMachine::clockMillis));
+        }
     }
 
     private static boolean isStampDue(LockStateMachine state, long clockMillis) {
-        return state.hasDeadlines() && clockMillis - state.clockMillis() >= IDLE_STAMP_MILLIS;
+        return state.hasDeferredWork(clockMillis)
+                || (state.hasDeadlines() && clockMillis - state.clockMillis() >= IDLE_STAMP_MILLIS);
     }
 
     // -- formats

@@ -53,7 +53,7 @@ class GoldenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void theSnapshotHasItsBytes(int format) throws IOException, DamagedSnapshotException {
         Snapshot snapshot = Samples.snapshot(format);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -73,7 +73,7 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 5L;
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 6L;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

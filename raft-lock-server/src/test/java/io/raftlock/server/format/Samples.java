@@ -13,7 +13,9 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.Handover;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.MemberRecord;
@@ -23,10 +25,12 @@ import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
+import io.raftlock.server.lock.SetPass;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -99,6 +103,23 @@ final class Samples {
             case RENEW_TOKENS -> new Command.RenewTokens(SESSION, 9, 8, NAME, 3, 0x3003);
             case FORCE_RELEASE -> new Command.ForceRelease(NAME, 0x3003, 5_000, "hung");
             case SET_QUOTA -> new Command.SetQuota(QUOTA);
+            case ACQUIRE_ABOVE_DECLARED ->
+                    new Command.Acquire(
+                            SESSION,
+                            7,
+                            5,
+                            true,
+                            new LockRequest(NAME, 3, 0, "why", LockMode.semaphore(6, 4)));
+            case RESIZE_WITH_LIFETIME -> new Command.ResizeSemaphore(SESSION, 9, 8, NAME, 6, 5_000);
+            case COUNT_DOWN_WITH_LIFETIME ->
+                    new Command.CountDown(SESSION, 9, 8, NAME, 6, 2, 5_000);
+            case DELETE -> new Command.Delete(SESSION, 9, 8, NAME, LockMode.Kind.LATCH);
+            case FORCE_DELETE -> new Command.ForceDelete(NAME);
+            case FORCE_RELEASE_OF_SESSION ->
+                    new Command.ForceRelease(NAME, 0x3003, 5_000, "hung", SESSION);
+            case SET_QUOTA_OF_STORED ->
+                    new Command.SetQuota(
+                            new Quota(Quota.Scope.CLIENT, "billing", Quota.Resource.LATCHES, 77));
             case MALFORMED -> new Command.Malformed();
         };
     }
@@ -130,6 +151,9 @@ final class Samples {
 
     /** A snapshot with two sessions, a lock with waiters and one without. */
     static Snapshot snapshot(int format) {
+        if (format >= Snapshot.LIFETIMES_FORMAT) {
+            return withLifetimes(snapshot(Snapshot.RECALLS_FORMAT));
+        }
         SessionId other = new SessionId(0x1002);
         boolean hasMembership = format >= Snapshot.MEMBERSHIP_FORMAT;
         boolean hasKinds = format >= Snapshot.KINDS_FORMAT;
@@ -192,6 +216,86 @@ final class Samples {
                                         new Claim(other, 1, new LockRequest(NAME, 1, 0, "")),
                                         new Claim(SESSION, 12, new LockRequest(NAME, 4, 1, "x")))),
                         secondLock(format, other)));
+    }
+
+    /** Adds all that format 6 has: a set that is held and one that waits, handovers, and so on. */
+    private static Snapshot withLifetimes(Snapshot older) {
+        LockName x = new LockName("x");
+        LockName y = new LockName("y");
+        LockName r = new LockName("r");
+        LockName s = new LockName("s");
+        LockRequest both =
+                new LockRequest(
+                        y, 5, 0, "set", LockMode.MUTEX, AcquireTerms.of(0, List.of(x), true));
+        Grant heldSet = new Grant(new Claim(SESSION, 20, both), 0x6100, 120_001, 0);
+        List<Claim> waitingSet = List.of(new Claim(new SessionId(0x1002), 21, both));
+        Grant reservation =
+                new Grant(
+                        new Claim(new SessionId(0), 0, new LockRequest(r, 0x5EC2E7, 0, "cart")),
+                        0x6200,
+                        120_002,
+                        180_000,
+                        SpareTokens.NONE,
+                        new Handover("billing", 170_000, null));
+        Grant takenUp =
+                new Grant(
+                        new Claim(SESSION, 22, new LockRequest(r, 6, 0, "")),
+                        0x6300,
+                        120_003,
+                        0,
+                        SpareTokens.NONE,
+                        new Handover("", 170_000, reservation));
+        Grant permit =
+                new Grant(
+                        new Claim(
+                                SESSION,
+                                23,
+                                new LockRequest(s, 7, 0, "", LockMode.semaphore(6, 4))),
+                        0x6400,
+                        120_004,
+                        0);
+        List<LockRecord> locks = new ArrayList<>(older.locks());
+        locks.add(new LockRecord(x, heldSet, waitingSet));
+        locks.add(new LockRecord(y, heldSet, waitingSet));
+        locks.add(new LockRecord(r, takenUp, List.of()));
+        locks.add(new LockRecord(s, List.of(permit), List.of(), 7));
+        List<SessionRecord> sessions = new ArrayList<>(older.sessions());
+        Outcome refused = new Outcome.Refused(ErrorCode.TOO_MANY_PERMITS, "fewer");
+        sessions.add(
+                new SessionRecord(
+                        new SessionId(0x1003),
+                        new SessionSecret(3, 4),
+                        600,
+                        CLIENT,
+                        0x1003,
+                        0,
+                        0,
+                        List.of(new SessionRecord.Answer(1, refused))));
+        return new Snapshot(
+                older.appliedIndex(),
+                older.clockMillis(),
+                older.epochBase(),
+                older.graceEndMillis(),
+                Snapshot.LIFETIMES_FORMAT,
+                older.membership(),
+                older.users(),
+                older.quotas(),
+                List.of(new SemaphoreLimit(new LockName("t"), 6, "billing", 190_000)),
+                List.of(new LatchRecord(new LockName("l"), 4, 3, "import", 200_000)),
+                sessions,
+                locks,
+                new Deferred(
+                        List.of(s),
+                        List.of(
+                                new SetPass(
+                                        new SessionId(0x1002),
+                                        21,
+                                        0x6500,
+                                        0x8000_0001,
+                                        500,
+                                        123_000)),
+                        123_700,
+                        "x"));
     }
 
     private static LockRecord secondLock(int format, SessionId other) {

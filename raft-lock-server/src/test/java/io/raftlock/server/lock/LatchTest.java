@@ -65,13 +65,19 @@ class LatchTest {
 
     @Test
     void openLatchesAreForgottenWhenThereAreTooMany() {
-        Latches latches = new Latches();
-        for (int at = 0; at < Latches.MAX_LATCHES; at++) {
-            assertThat(latches.get(new LockName("l" + at), 1)).isNotNull();
+        TestLog small =
+                new TestLog(new LockStateMachine(Snapshot.EMPTY, new Capacity(8, 8, 8, 100, 100)));
+        small.apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        TestSession session = small.open();
+        for (int at = 0; at < 8; at++) {
+            assertThat(small.apply(session.countDown("l" + at, 1, 0)))
+                    .isEqualTo(new Outcome.Counted(1));
         }
-        assertThat(latches.get(L, 1)).isNull();
-        latches.put(new LatchRecord(new LockName("l7"), 1, 0));
-        assertThat(latches.get(L, 1)).isNotNull();
-        assertThat(latches.has(new LockName("l7"))).isFalse();
+        assertThat(small.refusal(session.countDown("l", 1, 0))).isEqualTo(ErrorCode.LIMIT_REACHED);
+        small.apply(session.countDown("l5", 1, 1));
+        assertThat(small.apply(session.countDown("l", 1, 0))).isEqualTo(new Outcome.Counted(1));
+        assertThat(small.snapshot().latches())
+                .extracting(latch -> latch.name().value())
+                .doesNotContain("l5");
     }
 }

@@ -26,7 +26,12 @@ class LocksPropertyTest {
     private static final int STEPS_PER_TREND = 700;
     private static final int STEPS_BETWEEN_SNAPSHOTS = 60;
 
-    private final Locks locks = new Locks();
+    private final Locks locks =
+            new Locks(
+                    Capacity.STANDARD,
+                    new Rules(Snapshot.LIFETIMES_FORMAT),
+                    new ClientUsage(),
+                    new Footprint());
     private final LinkedHashMap<LockName, LockRecord> model = new LinkedHashMap<>();
     private final List<Taken> snapshots = new ArrayList<>();
     private long lastNumber;

@@ -17,16 +17,11 @@ public enum Mutation {
             "lock/LockCommands",
             "if (session.requests().answerTo(cancel.acquireNumber()) == null) {",
             "if (false) {"),
-    A_CANCEL_DOES_NOT_END_A_HOLD(
-            "lock/LockCommands",
-            "        if (locks.isHeldBy(claim)) {\n            claims.stopHolding",
-            "        if (locks.isHeldBy(claim)) {\n            if (false) claims.stopHolding"),
-
+    A_CANCEL_DOES_NOT_END_A_HOLD("lock/LockCommands", "claims.cancelHold(at, session, hold);", ""),
     WAITS_OUTLIVE_THEIR_SESSION(
             "lock/Claims",
-            "if (!locks.isHeldBy(claim)) {\n                stopWaiting(session, claim);",
-            "if (!locks.isHeldBy(claim)) {\n                session.remove(claim);"),
-
+            "stopWaiting(session, claim);\n            awaited",
+            "session.removeWait(claim);\n            awaited"),
     AN_EXPIRY_IS_NOT_CHECKED_AGAIN(
             "lock/SessionCommands",
             "if (session == null || session.lastCommand() != expire.lastCommand()) {",
@@ -60,7 +55,7 @@ public enum Mutation {
             "} else if (false) {"),
 
     AN_EXPIRY_IS_NOT_BOUND_TO_ITS_GRANT(
-            "lock/Claims", ".filter(hold -> hold.token() == expire.token())", ""),
+            "lock/Lock", "grant.token() == token && grant.isExpired", "grant.isExpired"),
     A_RETRIED_RELEASE_IS_REFUSED(
             "lock/LockStateMachine",
             "        if (firstAnswer != null) {",
@@ -76,18 +71,16 @@ public enum Mutation {
             "for (Claim waiter : List.<Claim>of()) {"),
     A_SNAPSHOT_SEES_WHAT_COMES_AFTER_IT(
             "lock/FairQueue",
-            "return current == generation ? this : new FairQueue(current, waiters, sets);",
+            "return current == generation ? this : new FairQueue(current, this);",
             "return this;"),
     A_SNAPSHOT_FORGETS_SILENCE("lock/Session", "deadlineMillis = saved.deadlineMillis();", ""),
 
-    A_LATCH_OPENS_EARLY("lock/LockCommands", "if (remaining == 0) {", "if (remaining <= 1) {"),
+    A_LATCH_OPENS_EARLY("lock/StoredCommands", "if (remaining == 0) {", "if (remaining <= 1) {"),
     A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET(
-            "lock/LockStateMachine",
-            "from.limits().forEach(limit -> locks.limits().set(limit.name(), limit.permits()));",
-            ""),
+            "lock/LockStateMachine", "from.limits().forEach(locks.limits()::put);", ""),
 
     A_SESSION_SURVIVES_ITS_USER(
-            "lock/SessionCommands", "sessions.withoutUser(access)", "List.of()"),
+            "lock/SessionCommands", "end(at, sessions.ofUser(before.id()),", "end(at, List.of(),"),
     A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE(
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
@@ -133,17 +126,17 @@ public enum Mutation {
             "lock/Locks", "!isNextElsewhere(next, now.name())", "false"),
     A_RELEASE_FREES_ONE_LOCK_OF_A_SET(
             "lock/Locks",
-            "deadlines.remove(ended);\n        for (LockName name : claim.names()) {",
-            "deadlines.remove(ended);\n        for (LockName name : List.of(claim.name())) {"),
+            "holdEnded(ended);\n        for (LockName name : claim.names()) {",
+            "holdEnded(ended);\n        for (LockName name : List.of(claim.name())) {"),
 
     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION(
             "lock/Claims",
-            "for (Claim claim : session.claims()) {\n            endHold(",
-            "for (Claim claim : session.claims()) {\n            stopHolding("),
+            "for (Claim claim : session.holds()) {\n            endHold(",
+            "for (Claim claim : session.holds()) {\n            stopHolding("),
     A_DETACHED_HOLD_ENDS_AT_ONCE(
-            "lock/LockCommands", "clockMillis + reservedMillis)", "clockMillis + 1)"),
+            "lock/ReservationCommands", "clockMillis + reservedMillis)", "clockMillis + 1)"),
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(
-            "lock/LockCommands", "|| reserved.isExpired(clockMillis)", ""),
+            "lock/ReservationCommands", "|| reserved.isExpired(claims.clockMillis())", ""),
 
     A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL("simulation/SimHold", "evict();", ""),
     A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE("simulation/SimHold", " || !session.isUsable()", ""),
@@ -160,7 +153,7 @@ public enum Mutation {
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
     A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED(
-            "lock/Session", "usage.addWaiters(-claim.lockCount());", ""),
+            "lock/Session", "usage.add(Quota.Resource.WAITERS, -claim.lockCount());", ""),
     A_LEASE_IS_COUNTED_FROM_THE_ANSWER(
             "simulation/SimSession",
             "leaseUntilNanos = Math.max(leaseUntilNanos, sentNanos + ttlNanos);",

@@ -15,6 +15,7 @@ import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.Handover;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.LogPosition;
@@ -81,6 +82,10 @@ final class Model {
     private final ModelRecalls recalls = new ModelRecalls(locks, expected::add);
     private final ModelQuotas quotas =
             new ModelQuotas(locks, id -> knows(id) ? clientOf(sessions.get(id).open) : "");
+
+    /** What the state machine says of the current command. Only passing is taken from it. */
+    private Outcome actual;
+
     private long clockMillis;
     private int format = Snapshot.FIRST_FORMAT;
     private long membershipVersion;
@@ -134,7 +139,10 @@ final class Model {
         for (int slot = 0; slot < entry.commands().size(); slot++) {
             Command command = entry.commands().get(slot);
             Outcome outcome = withoutDetail(effect.outcomes().get(slot));
-            Outcome right = outcomeOf(LogPosition.of(index, slot).value(), command);
+            long at = LogPosition.of(index, slot).value();
+            actual = outcome;
+            Outcome right = outcomeOf(at, command);
+            acceptPasses(at, effect.notices());
             require(
                     outcome.equals(right),
                     "%s has the outcome %s instead of %s",
@@ -147,7 +155,10 @@ final class Model {
         recalls.entryEnded(new SpareTokens(epochBase + first, (int) (nextEntry - first)));
         require(
                 effect.notices().size() == expected.size()
-                        && new HashSet<>(effect.notices()).equals(new HashSet<>(expected)),
+                        && effect.notices().stream()
+                                .map(Model::withoutDetail)
+                                .collect(Collectors.toSet())
+                                .equals(new HashSet<>(expected)),
                 "notices are %s instead of %s",
                 effect.notices(),
                 expected);
@@ -158,6 +169,35 @@ final class Model {
         return outcome instanceof Outcome.Refused refused
                 ? new Outcome.Refused(refused.code())
                 : outcome;
+    }
+
+    private static Notice withoutDetail(Notice notice) {
+        return notice instanceof Notice.WaiterRefused refused
+                ? new Notice.WaiterRefused(
+                        refused.session(),
+                        refused.number(),
+                        new Outcome.Refused(refused.why().code()))
+                : notice;
+    }
+
+    /** The model does not say when a waiter passes a set, only whether it may. */
+    private void acceptPasses(long at, List<Notice> notices) {
+        for (Notice notice : notices) {
+            if (notice instanceof Notice.WaiterGranted granted
+                    && granted.token() == epochBase + at
+                    && !expected.contains(granted)) {
+                Optional<Claim> waiter =
+                        locks.waiters()
+                                .filter(
+                                        each ->
+                                                each.session().equals(granted.session())
+                                                        && each.number() == granted.number())
+                                .findAny();
+                require(waiter.filter(locks::mayPass).isPresent(), "%s out of turn", granted);
+                locks.dequeue(granted.session(), granted.number());
+                grantWaiter(at, waiter.get());
+            }
+        }
     }
 
     private Outcome outcomeOf(long at, Command command) {
@@ -185,7 +225,15 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, (Command.Numbered) command);
-            case FORCE_RELEASE -> recalls.force((Command.ForceRelease) command, clockMillis);
+            case ACQUIRE_ABOVE_DECLARED,
+                    RESIZE_WITH_LIFETIME,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    DELETE,
+                    FORCE_DELETE,
+                    SET_QUOTA_OF_STORED ->
+                    throw new IllegalArgumentException("only RandomLog makes " + command);
+            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
+                    recalls.force((Command.ForceRelease) command, clockMillis);
             case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
         };
     }
@@ -363,15 +411,21 @@ final class Model {
             return takeUp(at, takeUp);
         }
         if (command instanceof Command.ResizeSemaphore resize) {
+            endExpired(at, resize.name());
             ModelLock lock = locks.get(resize.name());
             if (lock.isUsedOtherThanAs(LockMode.Kind.SEMAPHORE)) {
                 return new Outcome.Refused(ErrorCode.WRONG_KIND);
             }
             lock.resize(resize.permits());
+            lock.queue().stream()
+                    .filter(lock::isOversized)
+                    .toList()
+                    .forEach(waiter -> refuse(waiter, ErrorCode.TOO_MANY_PERMITS));
             admitWaiters(at);
             return new Outcome.Done();
         }
         if (command instanceof Command.CountDown down) {
+            endExpired(at, down.name());
             int remaining = locks.get(down.name()).countDown(down.count(), down.by());
             admitWaiters(at);
             return new Outcome.Counted(remaining);
@@ -390,6 +444,7 @@ final class Model {
 
     private Outcome acquire(long at, Command.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
+        acquire.lock().names().forEach(name -> endExpired(at, name));
         if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
@@ -398,8 +453,15 @@ final class Model {
         if (objection.isPresent()) {
             return new Outcome.Refused(objection.get());
         }
-        if (locks.admits(claim)) {
-            return grant(at, claim);
+        if (locks.get(claim.name()).isOversized(claim)) {
+            return new Outcome.Refused(ErrorCode.TOO_MANY_PERMITS);
+        }
+        boolean passes =
+                actual instanceof Outcome.Granted
+                        && claim.lock().mode().equals(LockMode.MUTEX)
+                        && locks.mayPass(claim);
+        if (locks.admits(claim) || passes) {
+            return grant(at, claim, null);
         }
         if (acquire.queue() && !quotas.allow(claim, Quota.Resource.WAITERS)) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
@@ -413,7 +475,7 @@ final class Model {
         Known session = sessions.get(cancel.session());
         long number = cancel.acquireNumber();
         Optional<Grant> hold = locks.holdOf(cancel.session(), number);
-        hold.ifPresent(locks::end);
+        hold.ifPresent(this::endOrRestore);
         boolean found = locks.dequeue(cancel.session(), number) || hold.isPresent();
         admitWaiters(at);
         if (found || !session.answers.containsKey(number)) {
@@ -465,11 +527,13 @@ final class Model {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Claim claim = new Claim(takeUp.session(), takeUp.number(), takeUp.lock());
-        if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
+        Handover handover = reserved.get().handover();
+        boolean isOwn = handover.client().equals(clientOf(sessions.get(claim.session()).open));
+        if (!isOwn && !quotas.allow(claim, Quota.Resource.LOCKS)) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
         locks.end(reserved.get());
-        return grant(at, claim);
+        return grant(at, claim, new Handover("", handover.minEndMillis(), reserved.get()));
     }
 
     private Outcome expireHold(long at, Command.ExpireHold expire) {
@@ -477,23 +541,36 @@ final class Model {
                 locks.get(expire.name()).holds().stream()
                         .filter(hold -> hold.token() == expire.token() && isOver(hold))
                         .toList();
-        for (Grant hold : over) {
-            if (!hold.isReservation()) {
-                expected.add(
-                        new Notice.HoldEnded(
-                                hold.claim().session(),
-                                hold.claim().number(),
-                                hold.token(),
-                                recalls.expire(hold)));
-            }
-            if (recalls.isEnforced(hold.claim())) {
-                sessions.get(hold.claim().session())
-                        .answer(hold.claim().number(), new Outcome.Refused(ErrorCode.CANCELLED));
-            }
-            locks.end(hold);
-            admitWaiters(at);
-        }
+        over.forEach(hold -> expire(at, hold));
         return over.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
+    }
+
+    /** A request meets no hold whose time is over. */
+    private void endExpired(long at, LockName name) {
+        if (format >= Snapshot.LIFETIMES_FORMAT) {
+            locks.get(name).holds().stream()
+                    .filter(this::isOver)
+                    .sorted(Comparator.comparingLong(Grant::deadlineMillis))
+                    .toList()
+                    .forEach(hold -> expire(at, hold));
+        }
+    }
+
+    private void expire(long at, Grant hold) {
+        Claim claim = hold.claim();
+        if (hold.isReservation()) {
+            locks.end(hold);
+        } else {
+            expected.add(
+                    new Notice.HoldEnded(
+                            claim.session(), claim.number(), hold.token(), recalls.expire(hold)));
+            if (recalls.isEnforced(claim)) {
+                sessions.get(claim.session())
+                        .answer(claim.number(), new Outcome.Refused(ErrorCode.CANCELLED));
+            }
+            endOrReserve(hold);
+        }
+        admitWaiters(at);
     }
 
     private boolean isOver(Grant hold) {
@@ -505,15 +582,40 @@ final class Model {
     /** Returns until when the lock stays taken at least, or 0. */
     private static long earliestEndMillis(Grant hold) {
         long minHoldMillis = hold.claim().lock().terms().minHoldMillis();
-        return minHoldMillis == 0 ? 0 : hold.sinceMillis() + minHoldMillis;
+        return Math.max(
+                minHoldMillis == 0 ? 0 : hold.sinceMillis() + minHoldMillis,
+                hold.handover() == null ? 0 : hold.handover().minEndMillis());
     }
 
     private void endOrReserve(Grant hold) {
         if (earliestEndMillis(hold) > clockMillis && !recalls.isForced(hold.claim())) {
             reserve(hold, earliestEndMillis(hold), 0);
         } else {
-            locks.end(hold);
+            end(hold);
         }
+    }
+
+    private void endOrRestore(Grant hold) {
+        Grant reservation = hold.handover() == null ? null : hold.handover().takenUp();
+        if (reservation != null && !isOver(reservation) && !recalls.isForced(hold.claim())) {
+            locks.replace(hold, reservation);
+        } else {
+            end(hold);
+        }
+    }
+
+    private void end(Grant hold) {
+        locks.get(hold.claim().name())
+                .upgradeOf(hold)
+                .ifPresent(upgrade -> refuse(upgrade, ErrorCode.NOT_HOLDER));
+        locks.end(hold);
+    }
+
+    private void refuse(Claim waiter, ErrorCode code) {
+        Outcome.Refused why = new Outcome.Refused(code);
+        locks.dequeue(waiter.session(), waiter.number());
+        sessions.get(waiter.session()).answer(waiter.number(), why);
+        expected.add(new Notice.WaiterRefused(waiter.session(), waiter.number(), why));
     }
 
     private void reserve(Grant hold, long untilMillis, long secret) {
@@ -526,27 +628,38 @@ final class Model {
                         new Claim(NOBODY, 0, reserved),
                         hold.token(),
                         hold.sinceMillis(),
-                        untilMillis));
+                        untilMillis,
+                        SpareTokens.NONE,
+                        new Handover(
+                                clientOf(sessions.get(hold.claim().session()).open),
+                                earliestEndMillis(hold),
+                                null)));
     }
 
     private void admitWaiters(long at) {
         for (Optional<Claim> next = locks.poll(); next.isPresent(); next = locks.poll()) {
-            SessionId session = next.get().session();
-            long number = next.get().number();
-            Outcome.Granted granted = grant(at, next.get());
-            sessions.get(session).answer(number, granted);
-            expected.add(
-                    new Notice.WaiterGranted(
-                            session, number, granted.token(), granted.deadlineMillis()));
+            grantWaiter(at, next.get());
         }
     }
 
-    private Outcome.Granted grant(long at, Claim claim) {
+    private void grantWaiter(long at, Claim waiter) {
+        Outcome.Granted granted = grant(at, waiter, null);
+        sessions.get(waiter.session()).answer(waiter.number(), granted);
+        expected.add(
+                new Notice.WaiterGranted(
+                        waiter.session(),
+                        waiter.number(),
+                        granted.token(),
+                        granted.deadlineMillis()));
+    }
+
+    private Outcome.Granted grant(long at, Claim claim, Handover handover) {
         long maxHoldMillis = claim.lock().maxHoldMillis();
         long deadlineMillis = maxHoldMillis == 0 ? 0 : clockMillis + maxHoldMillis;
         long token = issue(at);
         long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
-        locks.grant(new Grant(claim, token, sinceMillis, deadlineMillis));
+        locks.grant(
+                new Grant(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE, handover));
         recalls.askForTokens(claim);
         grants++;
         return new Outcome.Granted(token, deadlineMillis);

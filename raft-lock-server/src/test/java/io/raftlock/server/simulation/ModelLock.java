@@ -151,13 +151,25 @@ final class ModelLock {
         highestToken = Math.max(highestToken, after.lastToken());
     }
 
-    /** Ends a hold. A reader that waits to become the writer needs it to be ahead of the others. */
     void end(Grant hold) {
-        boolean wasUpgradeWaiting = isUpgradeWaiting();
         holds.remove(hold);
-        if (wasUpgradeWaiting && !isUpgradeWaiting()) {
-            queue.add(queue.remove(0));
-        }
+    }
+
+    /** Returns the upgrade that depends on this hold. */
+    Optional<Claim> upgradeOf(Grant hold) {
+        return queue.stream()
+                .limit(1)
+                .filter(
+                        first ->
+                                isUpgradeWaiting()
+                                        && first.lock().mode().equals(LockMode.WRITE)
+                                        && isSameOwner(first, hold.claim()))
+                .findAny();
+    }
+
+    boolean isOversized(Claim claim) {
+        return claim.lock().mode().kind() == LockMode.Kind.SEMAPHORE
+                && !fitTogether(List.of(claim));
     }
 
     /** Returns how many wait now. */

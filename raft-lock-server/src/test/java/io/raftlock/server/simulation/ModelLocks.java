@@ -65,6 +65,48 @@ final class ModelLocks {
         return of(claim).stream().allMatch(lock -> lock.admits(claim));
     }
 
+    /** Whether the claim's locks are free, and each set that is first for one waits for it. */
+    boolean mayPass(Claim claim) {
+        return of(claim).stream()
+                .allMatch(
+                        lock ->
+                                lock.holds().isEmpty()
+                                        && lock.queue().stream()
+                                                .limit(1)
+                                                .allMatch(
+                                                        first ->
+                                                                first.equals(claim)
+                                                                        || first.lock().isSet()
+                                                                                && awaitedBy(first)
+                                                                                        .contains(
+                                                                                                claim
+                                                                                                        .session())));
+    }
+
+    /** Returns the sessions with a hold that a claim waits for, directly or through others. */
+    private Set<SessionId> awaitedBy(Claim claim) {
+        Set<SessionId> holders = new HashSet<>();
+        Set<Claim> waits = new HashSet<>(Set.of(claim));
+        int known = 0;
+        while (known < holders.size() + waits.size()) {
+            known = holders.size() + waits.size();
+            for (Claim wait : List.copyOf(waits)) {
+                for (ModelLock lock : of(wait)) {
+                    lock.holds().forEach(hold -> holders.add(hold.claim().session()));
+                    if (lock.holds().isEmpty()) {
+                        waits.add(lock.queue().get(0));
+                    }
+                }
+            }
+            waiters().filter(each -> holders.contains(each.session())).forEach(waits::add);
+        }
+        return holders;
+    }
+
+    Stream<Claim> waiters() {
+        return byName.values().stream().flatMap(lock -> lock.queue().stream());
+    }
+
     // -- changes
 
     void grant(Grant grant) {
@@ -78,7 +120,13 @@ final class ModelLocks {
     void setDeadline(Grant hold, long millis) {
         replace(
                 hold,
-                new Grant(hold.claim(), hold.token(), hold.sinceMillis(), millis, hold.spare()));
+                new Grant(
+                        hold.claim(),
+                        hold.token(),
+                        hold.sinceMillis(),
+                        millis,
+                        hold.spare(),
+                        hold.handover()));
     }
 
     void end(Grant hold) {

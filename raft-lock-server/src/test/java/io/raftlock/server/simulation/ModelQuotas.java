@@ -63,15 +63,21 @@ final class ModelQuotas {
 
     private boolean fitsClient(Claim claim, Quota.Resource resource) {
         String client = clientOf.apply(claim.session());
-        long used =
+        Stream<String> claiming =
                 locks.under("")
                         .flatMap(
                                 lock ->
                                         resource == Quota.Resource.LOCKS
                                                 ? lock.claims()
                                                 : lock.queue().stream())
-                        .filter(each -> client.equals(clientOf.apply(each.session())))
-                        .count();
+                        .filter(each -> each.session().value() != 0)
+                        .map(each -> clientOf.apply(each.session()));
+        Stream<String> reserving =
+                locks.under("")
+                        .flatMap(lock -> lock.holds().stream())
+                        .filter(hold -> hold.isReservation() && resource == Quota.Resource.LOCKS)
+                        .map(hold -> hold.handover().client());
+        long used = Stream.concat(claiming, reserving).filter(client::equals).count();
         return used + claim.lock().names().size() <= most(client, resource);
     }
 

@@ -96,6 +96,7 @@ final class ModelRecalls {
 
     Outcome force(Command.ForceRelease force, long clockMillis) {
         long token = force.token();
+        boolean isForAny = force.session().value() == 0;
         List<Grant> meant =
                 locks.get(force.name()).holds().stream()
                         .filter(
@@ -103,7 +104,11 @@ final class ModelRecalls {
                                         token == 0
                                                 || token >= hold.token()
                                                         && token <= hold.lastToken())
+                        .filter(hold -> isForAny || hold.claim().session().equals(force.session()))
                         .toList();
+        if (token != 0 && isForAny && meant.size() > 1) {
+            return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
+        }
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : meant) {
             if (hold.isReservation()) {
@@ -136,7 +141,9 @@ final class ModelRecalls {
                         claim,
                         reserved.token(),
                         reserved.sinceMillis(),
-                        Math.min(endMillis, reserved.deadlineMillis())));
+                        Math.min(endMillis, reserved.deadlineMillis()),
+                        SpareTokens.NONE,
+                        reserved.handover()));
     }
 
     private void recall(Grant hold, long graceEndMillis, String reason) {

@@ -27,17 +27,17 @@ class PlantedKindBugsTest {
         A_SHORTEST_HOLD_ENDS_WITH_THE_RELEASE(
                 "lock/Grant", "minEndMillis() > clockMillis", "false"),
         A_DETACHED_HOLD_ENDS_BEFORE_THE_SHORTEST_HOLD(
-                "lock/LockCommands",
+                "lock/ReservationCommands",
                 "Math.max(hold.minEndMillis(), clockMillis + reservedMillis)",
                 "clockMillis + reservedMillis"),
         ANYBODY_CAN_TAKE_UP_A_DETACHED_HOLD(
-                "lock/LockCommands",
-                "lock.grantOf(nobody, takeUp.token())",
-                "lock.grants().get(0).isReservation() ? lock.grants().get(0) : null"),
-
+                "lock/ReservationCommands",
+                "locks.findHold(wanted.name(), nobody, takeUp.token())",
+                "java.util.Optional.ofNullable(locks.find(wanted.name())).map(Lock::oldestGrant).filter(hold -> hold.isReservation() && hold.token() == takeUp.token()).orElse(null)"),
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),
-        A_WAIT_OUTLIVES_ITS_RIGHT("lock/SessionCommands", "claims.denyWaits(at, access);", ""),
+        A_WAIT_OUTLIVES_ITS_RIGHT(
+                "lock/SessionCommands", "claims.denyWaits(at,", "if (false) claims.denyWaits(at,"),
         A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL(
                 "lock/User", "allows(action, lock)", "prefix() != null");
 

@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
 
@@ -38,12 +39,18 @@ final class SimOperator {
     private void forceRelease() {
         LockName name = chance.oneOf(locks).name();
         long token = 0;
+        SessionId session = new SessionId(0);
         for (Grant hold : cluster.history.holds(name)) {
             token = chance.oneOf(List.of(0L, hold.token(), hold.lastToken(), hold.lastToken() + 1));
+            session = chance.percent(30) ? hold.claim().session() : session;
         }
         send(
                 new Command.ForceRelease(
-                        name, token, chance.percent(50) ? 0 : chance.between(1, 2_000), "stuck"));
+                        name,
+                        token,
+                        chance.percent(50) ? 0 : chance.between(1, 2_000),
+                        "stuck",
+                        session));
     }
 
     private void setQuotaForAWhile() {

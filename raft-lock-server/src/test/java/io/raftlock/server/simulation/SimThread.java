@@ -39,6 +39,7 @@ final class SimThread {
                     ErrorCode.UPGRADE_NOT_ALLOWED,
                     ErrorCode.WRONG_KIND,
                     ErrorCode.LIMIT_REACHED,
+                    ErrorCode.TOO_MANY_PERMITS,
                     ErrorCode.NOT_HOLDER);
 
     private final SimSession session;
@@ -288,7 +289,7 @@ final class SimThread {
                     holding.hold().deadlineMillis(),
                     SpareTokens.NONE);
         } else if (state instanceof ClaimState.Gone) {
-            stage = Stage.IDLE; // was granted, and its lease has run out since
+            stage = Stage.IDLE; // was refused, or granted and its lease has run out since
         }
     }
 

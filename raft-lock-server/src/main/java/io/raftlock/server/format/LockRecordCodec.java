@@ -1,0 +1,243 @@
+package io.raftlock.server.format;
+
+import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.Handover;
+import io.raftlock.server.lock.Invariant;
+import io.raftlock.server.lock.LockRecord;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.SpareTokens;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The locks of one snapshot as bytes. An instance writes or reads them once, in order.
+ *
+ * <p>The claim of a set is in the record of each of its locks. Since format 6 only the first of
+ * them spells it out. In every format it is read into one object, or its names would take memory
+ * once for each lock.
+ */
+final class LockRecordCodec {
+    /** In place of the options of a claim: a set that an earlier record has. */
+    private static final int KNOWN_SET = 0xFF;
+
+    private static final int NO_HANDOVER = 0;
+    private static final int HANDOVER = 1;
+    private static final int HANDOVER_WITH_RESERVATION = 2;
+
+    private record Key(SessionId session, long number) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            int bySession = session.compareTo(other.session);
+            return bySession == 0 ? Long.compare(number, other.number) : bySession;
+        }
+    }
+
+    /** A set, and how many records that have it are still to come. */
+    private record OpenSet(Claim claim, int recordsLeft) {}
+
+    private final int format;
+    private final Map<Key, OpenSet> sets = new HashMap<>();
+
+    LockRecordCodec(int format) {
+        this.format = format;
+    }
+
+    private boolean has(int feature) {
+        return format >= feature;
+    }
+
+    /** Counts a record with this set, and returns the set as its first record had it, or null. */
+    private @Nullable Claim takeKnown(Key key) {
+        OpenSet known = sets.remove(key);
+        if (known != null && known.recordsLeft() > 1) {
+            sets.put(key, new OpenSet(known.claim(), known.recordsLeft() - 1));
+        }
+        return known == null ? null : known.claim();
+    }
+
+    /** Counts a record with this claim, and returns the set as its first record had it, or null. */
+    private @Nullable Claim takeKnown(Claim claim) {
+        if (!claim.lock().isSet()) {
+            return null;
+        }
+        Key key = new Key(claim.session(), claim.number());
+        Claim known = takeKnown(key);
+        if (known == null) {
+            sets.put(key, new OpenSet(claim, claim.lock().terms().others().size()));
+        }
+        return known;
+    }
+
+    // -- writing
+
+    void write(FieldWriter out, LockRecord lock) throws IOException {
+        out.writeName(lock.name());
+        if (has(Snapshot.KINDS_FORMAT)) {
+            out.writeInt(lock.holds().size());
+        } else {
+            Invariant.check(lock.holds().size() == 1, "shared holds come with later formats");
+        }
+        for (Grant hold : lock.holds()) {
+            writeHold(out, lock.name(), hold);
+        }
+        out.writeInt(lock.waiters().size());
+        for (Claim waiter : lock.waiters()) {
+            writeClaim(out, lock.name(), waiter);
+        }
+        if (has(Snapshot.LIFETIMES_FORMAT) && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
+            out.writeInt(lock.inheritedLimit());
+        }
+    }
+
+    private void writeHold(FieldWriter out, LockName lock, Grant hold) throws IOException {
+        writeClaim(out, lock, hold.claim());
+        out.writeLong(hold.token());
+        if (has(Snapshot.KINDS_FORMAT)) {
+            out.writeLong(hold.sinceMillis());
+        } else {
+            Invariant.check(hold.sinceMillis() == 0, "times of grants come with later formats");
+        }
+        out.writeLong(hold.deadlineMillis());
+        if (hold.claim().lock().terms().isCached()) {
+            out.writeLong(hold.spare().first());
+            out.writeInt(hold.spare().count());
+        }
+        if (has(Snapshot.LIFETIMES_FORMAT)) {
+            writeHandover(out, lock, hold.handover());
+        } else {
+            Invariant.check(hold.handover() == null, "handovers come with later formats");
+        }
+    }
+
+    private void writeHandover(FieldWriter out, LockName lock, @Nullable Handover handover)
+            throws IOException {
+        if (handover == null) {
+            out.writeByte(NO_HANDOVER);
+            return;
+        }
+        Grant takenUp = handover.takenUp();
+        out.writeByte(takenUp == null ? HANDOVER : HANDOVER_WITH_RESERVATION);
+        out.writeText(handover.client());
+        out.writeLong(handover.minEndMillis());
+        if (takenUp != null) {
+            writeHold(out, lock, takenUp);
+        }
+    }
+
+    private void writeClaim(FieldWriter out, LockName lock, Claim claim) throws IOException {
+        LockRequest request = claim.lock();
+        Invariant.check(request.names().contains(lock), "a claim is for its lock");
+        Invariant.check(
+                has(Snapshot.RECALLS_FORMAT) || !request.terms().hasCaching(),
+                "cached locks come with later formats");
+        boolean isKnown = has(Snapshot.LIFETIMES_FORMAT) && takeKnown(claim) != null;
+        if (isKnown) {
+            out.writeByte(KNOWN_SET);
+        } else if (has(Snapshot.KINDS_FORMAT)) {
+            OptionsCodec.write(out, request);
+            if (request.isSet()) {
+                out.writeName(request.name());
+            }
+        } else {
+            Invariant.check(
+                    request.mode().equals(LockMode.MUTEX)
+                            && request.terms().equals(AcquireTerms.NONE),
+                    "options of an acquire come with later formats");
+        }
+        out.writeLong(claim.session().value());
+        out.writeLong(claim.number());
+        if (!isKnown) {
+            out.writeLong(request.owner());
+            out.writeLong(request.maxHoldMillis());
+            out.writeText(request.metadata());
+        }
+    }
+
+    // -- reading
+
+    LockRecord read(FieldReader in) throws IOException {
+        LockName name = in.readName();
+        List<Grant> holds =
+                SnapshotCodec.readList(
+                        has(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
+                        () -> readHold(in, name, false));
+        List<Claim> waiters = SnapshotCodec.readList(in.readCount(), () -> readClaim(in, name));
+        if (holds.isEmpty() && waiters.isEmpty()) {
+            throw new UnreadableException("a lock that nobody holds or waits for");
+        }
+        LockRequest first = (holds.isEmpty() ? waiters.get(0) : holds.get(0).claim()).lock();
+        // The same object as in the claim, which saves a copy of each name of a set.
+        LockName shared =
+                first.names().stream()
+                        .filter(name::equals)
+                        .findFirst()
+                        .orElseThrow(() -> new UnreadableException("a claim for another lock"));
+        boolean hasLimit =
+                has(Snapshot.LIFETIMES_FORMAT) && first.mode().kind() == LockMode.Kind.SEMAPHORE;
+        return new LockRecord(shared, holds, waiters, hasLimit ? in.readCount() : 0);
+    }
+
+    private Grant readHold(FieldReader in, LockName lock, boolean isTakenUp) throws IOException {
+        Claim claim = readClaim(in, lock);
+        return new Grant(
+                claim,
+                in.readLong(),
+                has(Snapshot.KINDS_FORMAT) ? in.readLong() : 0,
+                in.readLong(),
+                claim.lock().terms().isCached()
+                        ? new SpareTokens(in.readLong(), in.readCount())
+                        : SpareTokens.NONE,
+                has(Snapshot.LIFETIMES_FORMAT) ? readHandover(in, lock, isTakenUp) : null);
+    }
+
+    private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isTakenUp)
+            throws IOException {
+        int kind = in.readByte();
+        if (kind > (isTakenUp ? HANDOVER : HANDOVER_WITH_RESERVATION)) {
+            throw new UnreadableException("unknown kind of handover " + kind);
+        }
+        return kind == NO_HANDOVER
+                ? null
+                : new Handover(
+                        in.readSharedText(),
+                        in.readLong(),
+                        kind == HANDOVER ? null : readHold(in, lock, true));
+    }
+
+    private Claim readClaim(FieldReader in, LockName lock) throws IOException {
+        int flags = has(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
+        if (flags == KNOWN_SET && has(Snapshot.LIFETIMES_FORMAT)) {
+            Claim known = takeKnown(new Key(CommandCodec.readSession(in), in.readLong()));
+            if (known == null) {
+                throw new UnreadableException("a set that no earlier lock has");
+            }
+            return known;
+        }
+        OptionsCodec.Options options = OptionsCodec.readWithCaching(in, flags);
+        LockName name = options.terms().others().isEmpty() ? lock : in.readName();
+        Claim claim =
+                new Claim(
+                        CommandCodec.readSession(in),
+                        in.readLong(),
+                        new LockRequest(
+                                name,
+                                in.readLong(),
+                                in.readLong(),
+                                in.readText(),
+                                options.mode(),
+                                options.terms()));
+        Claim known = takeKnown(claim);
+        return known == null ? claim : known;
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftlock.server.lock;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The waiters of one lock that ask for more than one permit, by that number. It belongs to the
+ * current version of the queue alone: snapshots never read it, so it changes in place.
+ */
+final class LargeRequests {
+    /**
+     * @param place lower for waiters that came earlier
+     */
+    private record Key(int permits, boolean isTimed, long place) {
+        static final Comparator<Key> ORDER =
+                Comparator.comparingInt(Key::permits)
+                        .thenComparing(Key::isTimed)
+                        .thenComparingLong(Key::place);
+
+        static Key of(Claim claim, long place) {
+            return new Key(claim.permits(), !claim.isUntimed(), place);
+        }
+
+        /** Returns a key between those for so many permits and those for more. */
+        static Key above(int permits) {
+            return new Key(permits, true, Long.MAX_VALUE);
+        }
+    }
+
+    private final TreeMap<Key, Claim> waiters = new TreeMap<>(Key.ORDER);
+
+    void add(Claim claim, long place) {
+        waiters.put(Key.of(claim, place), claim);
+    }
+
+    void remove(Claim claim, long place) {
+        waiters.remove(Key.of(claim, place));
+    }
+
+    /** Returns the waiters that ask for more than so many permits. */
+    List<Claim> above(int permits) {
+        return List.copyOf(waiters.tailMap(Key.above(permits)).values());
+    }
+
+    /** Whether an untimed waiter before that place asks for more than so many permits. */
+    boolean hasUntimedAbove(int permits, long place, WorkBudget.Search search) {
+        Key next = waiters.higherKey(Key.above(permits));
+        while (next != null && search.step()) {
+            if (!next.isTimed() && next.place() < place) {
+                return true;
+            }
+            next = waiters.higherKey(Key.above(next.permits()));
+        }
+        return false;
+    }
+}

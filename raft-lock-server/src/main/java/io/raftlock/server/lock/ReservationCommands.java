@@ -1,0 +1,73 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockRequest;
+
+/** Carries out the commands that detach holds and take them up. Owned by the state machine. */
+final class ReservationCommands {
+    private final Locks locks;
+    private final Quotas quotas;
+    private final Claims claims;
+    private final Rules rules;
+
+    ReservationCommands(Locks locks, Quotas quotas, Claims claims, Rules rules) {
+        this.locks = locks;
+        this.quotas = quotas;
+        this.claims = claims;
+        this.rules = rules;
+    }
+
+    Outcome detach(Session session, Command.DetachHold detach) {
+        long clockMillis = claims.clockMillis();
+        long reservedMillis = detach.reservedMillis();
+        if (reservedMillis == 0
+                || !RequestBounds.isDuration(reservedMillis)
+                || detach.secret() == 0) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        Grant hold =
+                locks.findHold(
+                        detach.name(), new Owner(session.id(), detach.owner()), detach.token());
+        if (hold == null
+                || hold.isExpired(clockMillis)
+                || session.recalls().forced(hold.claim().number()) != null) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        if (!RequestBounds.canBeReserved(hold.claim().lock())) {
+            return new Outcome.Refused(ErrorCode.WRONG_KIND);
+        }
+        long untilMillis = Math.max(hold.minEndMillis(), clockMillis + reservedMillis);
+        session.remove(hold.claim());
+        locks.replace(hold, hold.reserved(untilMillis, detach.secret(), claims.charged(session)));
+        return new Outcome.Granted(hold.token(), untilMillis);
+    }
+
+    Outcome takeUp(LogPosition at, Session session, Command.TakeUp takeUp) {
+        LockRequest wanted = takeUp.lock();
+        if (!RequestBounds.hold(wanted)
+                || !RequestBounds.canBeReserved(wanted)
+                || takeUp.secret() == 0) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        Claim claim = new Claim(session.id(), takeUp.number(), wanted);
+        Owner nobody = new Owner(Claim.NOBODY, takeUp.secret());
+        Grant reserved = locks.findHold(wanted.name(), nobody, takeUp.token());
+        if (reserved == null || reserved.isExpired(claims.clockMillis())) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        if (locks.get(wanted.name()).isAwaitedBy(claim.owner())) {
+            return new Outcome.Refused(ErrorCode.ALREADY_HELD);
+        }
+        // A client's own reservation counts against its quota already.
+        String client = reserved.toEntry().client();
+        boolean isOwn = !client.isEmpty() && client.equals(session.usage().name());
+        Outcome overQuota = isOwn ? null : quotas.objectionToLocks(session, claim);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        Grant grant = claims.grant(at, claim);
+        locks.replace(reserved, rules.tracksHandovers() ? grant.takingUp(reserved) : grant);
+        session.addHold(claim);
+        return new Outcome.Granted(grant.token(), grant.deadlineMillis());
+    }
+}

@@ -1,0 +1,161 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Lets a claim pass the sets that wait for its own holder. Owned by the state machine.
+ *
+ * <p>A waiting set keeps its free locks from others, so that it does not starve. A caller that
+ * holds one of the set's locks and then asks for another would wait for ever, even if everybody
+ * locks in a fixed order. Such a claim is granted as soon as its locks are free, if each set that
+ * is first in their queues waits for it, directly or through others. Queues are never reordered.
+ *
+ * <p>A short search runs whenever a wait begins or a set keeps a lock free. What it misses, and
+ * what {@link SetPasses} puts off, is found by a longer one that the leader's stamps repeat.
+ */
+final class SetPassing {
+    private static final int SHORT_SEARCH_STEPS = 512;
+    private static final long REVIEW_INTERVAL_MILLIS = 250;
+
+    private final Sessions sessions;
+    private final Locks locks;
+    private final Claims claims;
+    private final SetPasses passes;
+    private final WorkBudget budget;
+    private long reviewMillis;
+    private String reviewedUpTo;
+
+    SetPassing(Sessions sessions, Locks locks, Claims claims, WorkBudget budget, Deferred saved) {
+        this.sessions = sessions;
+        this.locks = locks;
+        this.claims = claims;
+        this.budget = budget;
+        passes = locks.passes();
+        saved.passes().forEach(passes::put);
+        reviewMillis = saved.reviewMillis();
+        reviewedUpTo = saved.reviewedUpTo();
+    }
+
+    /** Whether a new claim passes the sets that keep its locks. If so, it has to be granted. */
+    boolean passes(LogPosition at, Claim claim) {
+        return passes(at, claim, budget.search(SHORT_SEARCH_STEPS));
+    }
+
+    /** Grants the waiters that may pass after a command. */
+    void afterCommand(LogPosition at) {
+        for (Claim wait : locks.takeNewlyBlocked()) {
+            if (!locks.keptFree().isEmpty()) {
+                review(at, wait, budget.search(SHORT_SEARCH_STEPS));
+            }
+        }
+    }
+
+    boolean isReviewDue(long clockMillis) {
+        return !locks.keptFree().isEmpty() && clockMillis >= reviewMillis;
+    }
+
+    /** Reviews the next of the locks that sets keep from other waiters. */
+    void reviewIfDue(LogPosition at) {
+        if (!isReviewDue(claims.clockMillis())) {
+            return;
+        }
+        reviewMillis = claims.clockMillis() + REVIEW_INTERVAL_MILLIS;
+        while (budget.hasRoomForSearch()) {
+            LockName next =
+                    reviewedUpTo.isEmpty()
+                            ? locks.keptFree().first()
+                            : locks.keptFree().higher(new LockName(reviewedUpTo));
+            reviewedUpTo = next == null ? "" : next.value();
+            Claim head = next == null ? null : locks.get(next).head();
+            if (head == null) {
+                return;
+            }
+            review(at, head, budget.search());
+            if (locks.keptFree().isEmpty()) {
+                reviewedUpTo = "";
+                return;
+            }
+        }
+    }
+
+    private void review(LogPosition at, Claim from, WorkBudget.Search search) {
+        List<Claim> passing = new ArrayList<>();
+        Predicate<Claim> doesPass = wait -> passes(at, wait, search) && passing.add(wait);
+        while (search.step()
+                && isWaiting(from)
+                && new WaitWalk(sessions, locks, search, false)
+                        .finds(from, doesPass, hold -> false)) {
+            claims.grantOutOfTurn(at, passing.remove(0));
+        }
+    }
+
+    private boolean isWaiting(Claim claim) {
+        Session session = sessions.find(claim.session());
+        return session != null && session.isWaiting(claim.number());
+    }
+
+    /** Decides whether the claim passes, and records it with the sets if it does. */
+    private boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
+        if (sessions.get(claim.session()).holdCount() == 0) {
+            return false;
+        }
+        Set<Claim> sets = setsAhead(claim, search);
+        List<SetPass> counted = new ArrayList<>();
+        for (Claim set : sets) {
+            SetPass pass = passes.afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
+            // An owner that is blocked for good cannot let go, so refusing it would not help the
+            // set.
+            boolean isExact = pass == null;
+            if ((isExact && !claim.isUntimed()) || !waitsFor(set, claim, search, isExact)) {
+                return false;
+            }
+            if (pass != null) {
+                counted.add(pass);
+            }
+        }
+        counted.forEach(passes::put);
+        return !sets.isEmpty();
+    }
+
+    /**
+     * Returns the sets that are first for the claim's locks; none if anything else is in its way.
+     */
+    private Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
+        Set<Claim> sets = new TreeSet<>(Claim.ORDER);
+        for (LockName name : claim.names()) {
+            Lock lock = locks.find(name);
+            Claim head = lock == null ? null : lock.head();
+            if (!search.step() || (lock != null && !lock.isFree())) {
+                return Set.of();
+            }
+            if (head != null && !head.equals(claim)) {
+                if (!head.lock().isSet()) {
+                    return Set.of();
+                }
+                sets.add(head);
+            }
+        }
+        return sets;
+    }
+
+    private boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, boolean isExact) {
+        Predicate<Grant> isKeptByClaim =
+                hold ->
+                        claim.isOfHolder(hold)
+                                || (!isExact
+                                        && hold.claim().session().equals(claim.session())
+                                        && hold.claim().number() < claim.number());
+        return new WaitWalk(sessions, locks, search, isExact)
+                .finds(set, wait -> false, isKeptByClaim);
+    }
+
+    Deferred snapshot(List<LockName> admissions) {
+        return new Deferred(admissions, passes.snapshot(), reviewMillis, reviewedUpTo);
+    }
+}

@@ -1,0 +1,287 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Quota;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the commands for latches and resized semaphores, and ends these when their lifetime
+ * is over. Owned by the state machine.
+ */
+final class StoredCommands {
+    private final Locks locks;
+    private final Latches latches;
+    private final SemaphoreLimits limits;
+    private final Quotas quotas;
+    private final Claims claims;
+    private final Waits waits;
+    private final Rules rules;
+
+    StoredCommands(Locks locks, Quotas quotas, Claims claims, Waits waits, Rules rules) {
+        this.locks = locks;
+        this.quotas = quotas;
+        this.claims = claims;
+        this.waits = waits;
+        this.rules = rules;
+        latches = locks.latches();
+        limits = locks.limits();
+    }
+
+    // -- semaphores
+
+    Outcome resize(LogPosition at, Session session, Command.ResizeSemaphore resize) {
+        LockName name = resize.name();
+        if (!RequestBounds.isCount(resize.permits())
+                || !RequestBounds.isDuration(resize.lifetimeMillis())) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        if (isInUseOtherThanAs(name, LockMode.Kind.SEMAPHORE)
+                || (rules.storesOnlyWhatWasWritten() && latches.has(name))) {
+            return new Outcome.Refused(ErrorCode.WRONG_KIND);
+        }
+        SemaphoreLimit before = limits.find(name);
+        Outcome objection = before == null ? objectionToNewLimit(session, name) : null;
+        if (objection != null) {
+            return objection;
+        }
+        limits.put(
+                new SemaphoreLimit(
+                        name,
+                        resize.permits(),
+                        before == null ? creator(session) : before.client(),
+                        end(
+                                resize.lifetimeMillis(),
+                                before == null ? 0 : before.deadlineMillis())));
+        setPermits(at, name, resize.permits(), false);
+        return new Outcome.Done();
+    }
+
+    private @Nullable Outcome objectionToNewLimit(Session session, LockName name) {
+        if (!rules.storesOnlyWhatWasWritten()) {
+            return limits.isFull() ? new Outcome.Refused(ErrorCode.LIMIT_REACHED) : null;
+        }
+        return limits.hasShareFor(creator(session))
+                ? quotas.objectionToStored(session, name, Quota.Resource.SEMAPHORES)
+                : tableFull("resized semaphores");
+    }
+
+    private void setPermits(LogPosition at, LockName name, int permits, boolean isInherited) {
+        Lock lock = locks.find(name);
+        if (lock == null || lock.kind() != LockMode.Kind.SEMAPHORE) {
+            return;
+        }
+        boolean isSmaller = permits < lock.limit();
+        locks.resize(name, permits, isInherited);
+        if (rules.refusesOversizedRequests()) {
+            waits.refuseOversized(name);
+        }
+        claims.admitWaiters(at, name);
+        if (isSmaller && rules.refusesOversizedRequests()) {
+            waits.refuseDeadlocked(at, name);
+        }
+    }
+
+    /** A semaphore that is in use goes on with the number that its oldest claim declares. */
+    private void deleteLimit(LogPosition at, LockName name) {
+        limits.remove(name);
+        Lock lock = locks.find(name);
+        if (lock != null) {
+            setPermits(at, name, lock.oldestClaim().lock().mode().limit(), true);
+        }
+    }
+
+    // -- latches
+
+    Outcome countDown(LogPosition at, Session session, Command.CountDown down) {
+        LockName name = down.name();
+        if (!RequestBounds.isCount(down.count())
+                || down.by() < 0
+                || !RequestBounds.isDuration(down.lifetimeMillis())) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        ErrorCode objection =
+                isInUseOtherThanAs(name, LockMode.Kind.LATCH)
+                        ? ErrorCode.WRONG_KIND
+                        : objectionToLatch(name, down.count());
+        if (objection != null) {
+            return new Outcome.Refused(objection);
+        }
+        LatchRecord before = latches.find(name);
+        int remaining =
+                Math.max(0, (before == null ? down.count() : before.remaining()) - down.by());
+        if (down.by() > 0) {
+            Outcome noRoom = before == null ? objectionToNewLatch(session, name, remaining) : null;
+            if (noRoom != null) {
+                return noRoom;
+            }
+            store(session, down, before, remaining);
+        }
+        if (remaining == 0) {
+            locks.resize(name, LockMode.MAX_PERMITS, false);
+            claims.admitWaiters(at, name);
+        }
+        return new Outcome.Counted(remaining);
+    }
+
+    private void store(
+            Session session, Command.CountDown down, @Nullable LatchRecord before, int remaining) {
+        if (before != null
+                && !before.isOpen()
+                && remaining == 0
+                && rules.storesOnlyWhatWasWritten()) {
+            // Its age for eviction counts from now.
+            latches.remove(down.name());
+        }
+        latches.put(
+                new LatchRecord(
+                        down.name(),
+                        down.count(),
+                        remaining,
+                        before == null ? creator(session) : before.client(),
+                        end(down.lifetimeMillis(), before == null ? 0 : before.deadlineMillis())));
+    }
+
+    /** Returns why a latch with this count cannot be read or awaited, or null if it can. */
+    @Nullable ErrorCode objectionToLatch(LockName name, int count) {
+        if (!rules.storesOnlyWhatWasWritten() && !latches.has(name)) {
+            if (!latches.makeRoom()) {
+                return ErrorCode.LIMIT_REACHED;
+            }
+            latches.put(new LatchRecord(name, count, count));
+        }
+        LatchRecord latch = latches.find(name);
+        if (latch != null) {
+            return latch.count() == count ? null : ErrorCode.WRONG_KIND;
+        }
+        Lock gate = locks.find(name);
+        Claim waiter = gate == null ? null : gate.head();
+        return waiter == null || waiter.lock().mode().limit() == count
+                ? null
+                : ErrorCode.WRONG_KIND;
+    }
+
+    private @Nullable Outcome objectionToNewLatch(Session session, LockName name, int remaining) {
+        Outcome overQuota = quotas.objectionToStored(session, name, Quota.Resource.LATCHES);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        boolean hasShare = remaining == 0 || latches.hasShareFor(creator(session));
+        return hasShare && latches.makeRoom() ? null : tableFull("latches");
+    }
+
+    private void deleteLatch(LogPosition at, LockName name) {
+        if (latches.isOpen(name)) {
+            claims.admitAllWaiters(at, name);
+        }
+        latches.remove(name);
+        Lock gate = locks.find(name);
+        if (gate != null && gate.kind() == LockMode.Kind.LATCH) {
+            Outcome.Refused why =
+                    new Outcome.Refused(
+                            ErrorCode.CANCELLED,
+                            "the latch was deleted, or its lifetime ended, before it opened");
+            gate.waiting().forEach(waiter -> claims.refuseWaiter(waiter, why));
+            locks.resize(name, 0, false);
+            claims.admitWaiters(at, name);
+        }
+    }
+
+    // -- both
+
+    Outcome delete(LogPosition at, Command.Delete delete) {
+        return switch (delete.of()) {
+            case LATCH -> deleted(deleteLatchIfAny(at, delete.name()));
+            case SEMAPHORE -> deleted(deleteLimitIfAny(at, delete.name()));
+            case MUTEX, READ_WRITE -> new Outcome.Refused(ErrorCode.MALFORMED);
+        };
+    }
+
+    Outcome forceDelete(LogPosition at, LockName name) {
+        boolean hadLatch = deleteLatchIfAny(at, name);
+        boolean hadLimit = deleteLimitIfAny(at, name);
+        Lock lock = locks.find(name);
+        Grant hold = lock == null ? null : lock.oldestGrant();
+        if (hold == null || !hold.isReservation()) {
+            return deleted(hadLatch || hadLimit);
+        }
+        claims.endReservation(at, hold);
+        return new Outcome.Done();
+    }
+
+    private boolean deleteLatchIfAny(LogPosition at, LockName name) {
+        Lock gate = locks.find(name);
+        boolean exists =
+                latches.has(name)
+                        || (gate != null
+                                && gate.kind() == LockMode.Kind.LATCH
+                                && gate.head() != null);
+        if (exists) {
+            deleteLatch(at, name);
+        }
+        return exists;
+    }
+
+    private boolean deleteLimitIfAny(LogPosition at, LockName name) {
+        boolean exists = limits.has(name);
+        if (exists) {
+            deleteLimit(at, name);
+        }
+        return exists;
+    }
+
+    private static Outcome deleted(boolean existed) {
+        return existed ? new Outcome.Done() : new Outcome.Refused(ErrorCode.NOT_HOLDER);
+    }
+
+    /** Ends what is stored under the name if its lifetime is over. */
+    void expire(LogPosition at, LockName name) {
+        if (!locks.stored().hasDeadlines()) {
+            return;
+        }
+        LatchRecord latch = latches.find(name);
+        if (latch != null && isOver(latch.deadlineMillis())) {
+            deleteLatch(at, name);
+        }
+        SemaphoreLimit limit = limits.find(name);
+        if (limit != null && isOver(limit.deadlineMillis())) {
+            deleteLimit(at, name);
+        }
+    }
+
+    /** Ends entries whose lifetime is over, as many as the entry has room for. */
+    void expireSome(LogPosition at, WorkBudget budget) {
+        StoredEntry next = locks.stored().firstExpired(claims.clockMillis());
+        while (next != null && budget.change(1)) {
+            expire(at, next.name());
+            next = locks.stored().firstExpired(claims.clockMillis());
+        }
+    }
+
+    private boolean isOver(long deadlineMillis) {
+        return deadlineMillis != 0 && deadlineMillis <= claims.clockMillis();
+    }
+
+    private long end(long lifetimeMillis, long endBeforeMillis) {
+        return lifetimeMillis == 0 ? endBeforeMillis : claims.clockMillis() + lifetimeMillis;
+    }
+
+    private boolean isInUseOtherThanAs(LockName name, LockMode.Kind kind) {
+        Lock lock = locks.find(name);
+        return lock != null && lock.kind() != kind;
+    }
+
+    private String creator(Session session) {
+        return rules.storesOnlyWhatWasWritten() ? session.usage().name() : "";
+    }
+
+    private static Outcome tableFull(String what) {
+        return new Outcome.Refused(
+                ErrorCode.LIMIT_REACHED,
+                "the cluster has no room for more "
+                        + what
+                        + " of this client: delete some, or give them a lifetime");
+    }
+}

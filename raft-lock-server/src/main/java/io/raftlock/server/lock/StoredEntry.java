@@ -1,0 +1,33 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Quota;
+
+/**
+ * State that outlives the session that made it.
+ *
+ * @param client whose quota it counts against; empty if it is older than format 6
+ * @param count of a latch, or the permits of a semaphore; 1 for a reservation
+ * @param remaining of a latch's count; 0 for the other kinds
+ * @param deadlineMillis when it ends, on the cluster clock; 0 for never
+ */
+public record StoredEntry(
+        LockName name, Kind kind, String client, int count, int remaining, long deadlineMillis) {
+
+    /** What is stored. */
+    public enum Kind {
+        LATCH(Quota.Resource.LATCHES),
+        SEMAPHORE(Quota.Resource.SEMAPHORES),
+        RESERVATION(Quota.Resource.LOCKS);
+
+        private final Quota.Resource resource;
+
+        Kind(Quota.Resource resource) {
+            this.resource = resource;
+        }
+
+        Quota.Resource resource() {
+            return resource;
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Refuses waits that could never end. Owned by the state machine. */
+final class Waits {
+    private final Sessions sessions;
+    private final Locks locks;
+    private final Claims claims;
+    private final WorkBudget budget;
+    private final Rules rules;
+
+    Waits(Sessions sessions, Locks locks, Claims claims, WorkBudget budget, Rules rules) {
+        this.sessions = sessions;
+        this.locks = locks;
+        this.claims = claims;
+        this.budget = budget;
+        this.rules = rules;
+    }
+
+    /** Returns a refusal if the claim asks for more permits than there are, or null. */
+    Outcome.@Nullable Refused objectionToSize(Claim claim) {
+        LockMode mode = claim.lock().mode();
+        if (mode.kind() != LockMode.Kind.SEMAPHORE || !rules.refusesOversizedRequests()) {
+            return null;
+        }
+        int limit = locks.limitOf(claim.name(), mode);
+        return mode.permits() > limit ? tooManyPermits(claim, limit) : null;
+    }
+
+    /** Refuses the waiters of a semaphore that ask for more permits than it has now. */
+    void refuseOversized(LockName name) {
+        Lock lock = locks.get(name);
+        for (Claim waiter : lock.waitingForMoreThan(lock.limit())) {
+            claims.refuseWaiter(waiter, tooManyPermits(waiter, lock.limit()));
+        }
+    }
+
+    private static Outcome.Refused tooManyPermits(Claim claim, int limit) {
+        return new Outcome.Refused(
+                ErrorCode.TOO_MANY_PERMITS,
+                "the semaphore has "
+                        + limit
+                        + (limit == 1 ? " permit, so " : " permits, so ")
+                        + claim.permits()
+                        + " cannot be acquired: ask for fewer, or resize it");
+    }
+
+    /** Returns a refusal if the claim closes a deadlock by waiting, or null. */
+    Outcome.@Nullable Refused objectionToWait(Session session, Claim claim) {
+        if (!claim.isUntimed()) {
+            return null;
+        }
+        // Only an owner that others wait for can be part of a cycle.
+        boolean holdsAnything = session.hasHolds(claim) || !claim.lock().terms().inUse().isEmpty();
+        BlockedOwners blocked = sessions.blocked();
+        List<Deadlocks.Link> cycle = List.of();
+        if (rules.letsHoldersPassSets()) {
+            if (holdsAnything) {
+                cycle = Deadlocks.closedBy(claim, locks, blocked, budget.search());
+            }
+        } else if (holdsAnything || blocked.waitOf(claim.owner()) != null) {
+            cycle = new LegacyDeadlocks(locks, blocked).closedBy(claim);
+        }
+        return cycle.isEmpty()
+                ? null
+                : new Outcome.Refused(ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client));
+    }
+
+    /** Breaks the deadlocks that a semaphore closes by losing permits: each has a holder of it. */
+    void refuseDeadlocked(LogPosition at, LockName name) {
+        Lock lock = locks.find(name);
+        if (lock == null || lock.waiterCount() == 0) {
+            return;
+        }
+        for (Grant hold : sessions.blocked().holdsOfWaiters(lock, null, budget.search())) {
+            Claim wait = sessions.blocked().waitOfHolder(hold);
+            Outcome.Refused why =
+                    wait == null ? null : objectionToWait(sessions.get(wait.session()), wait);
+            if (wait != null && why != null) {
+                claims.refuseWaiter(wait, why);
+                wait.names().forEach(awaited -> claims.admitWaiters(at, awaited));
+            }
+        }
+    }
+}
