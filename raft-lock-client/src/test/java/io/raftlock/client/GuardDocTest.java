@@ -3,8 +3,6 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.guard.ColumnGuard;
-import io.raftlock.client.guard.HighWaterMarks;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
 
@@ -21,16 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The blocks of code in the section on guards, as they stand there. */
+/**
+ * The table guard of docs/client.md with real grants. {@link FencingRecipesTest} runs the recipes.
+ */
 class GuardDocTest extends ThreadedClient {
     private static final Path PAGE = Path.of("..", "docs", "client.md");
-    private static final Path THIS_FILE =
-            Path.of("src/test/java/io/raftlock/client/GuardDocTest.java");
-    private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern CREATE = Pattern.compile("`(CREATE TABLE [^`]+)`");
 
     private final DriverManagerDataSource dataSource =
@@ -39,9 +35,6 @@ class GuardDocTest extends ThreadedClient {
     private final TransactionTemplate transaction =
             new TransactionTemplate(new DataSourceTransactionManager(dataSource));
     private Connection connection;
-
-    /** What a service receives. */
-    record Request(String lockName, FencingToken token) {}
 
     @BeforeEach
     void openDatabase() throws SQLException {
@@ -55,30 +48,8 @@ class GuardDocTest extends ThreadedClient {
         connection.close();
     }
 
-    private static void book(Connection connection) throws SQLException {
-        connection.createStatement().execute("UPDATE account SET balance = balance + 1");
-    }
-
-    private void store(Request request) {
-        jdbc.update("UPDATE account SET balance = balance + 1");
-    }
-
     private int balance() {
         return jdbc.queryForObject("SELECT balance FROM account", Integer.class);
-    }
-
-    @Test
-    void aTransactionIsGuardedByATable() throws SQLException {
-        TableGuard guard = new TableGuard(); // its table is called raft_lock_guard
-        guard.createTable(connection); // once, such as when the program starts
-
-        try (LockGrant grant = client.lock("orders/42").acquire()) {
-            connection.setAutoCommit(false);
-            guard.check(connection, grant); // first, before the transaction reads anything
-            book(connection);
-            connection.commit();
-        }
-        assertThat(balance()).isEqualTo(101);
     }
 
     @Test
@@ -127,23 +98,6 @@ class GuardDocTest extends ThreadedClient {
     }
 
     @Test
-    void aRowIsGuardedByAColumn() throws SQLException {
-        try (LockGrant grant = client.lock("accounts/A-7").acquire()) {
-            ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
-            accounts.update(connection, grant.token(), "A-7", "balance = ?", 175);
-        }
-        assertThat(balance()).isEqualTo(175);
-    }
-
-    @Test
-    void aServiceIsGuardedByMarksInMemory() {
-        Request request = new Request("orders/42", new FencingToken(10));
-        HighWaterMarks marks = new HighWaterMarks();
-        marks.run(request.lockName(), request.token(), () -> store(request));
-        assertThat(balance()).isEqualTo(101);
-    }
-
-    @Test
     void theTableMayComeFromAMigration() throws IOException {
         MatchResult statement = CREATE.matcher(section()).results().findFirst().orElseThrow();
         jdbc.execute(statement.group(1));
@@ -154,24 +108,9 @@ class GuardDocTest extends ThreadedClient {
         assertThat(balance()).isEqualTo(101);
     }
 
-    @Test
-    void theSectionHasNoOtherCode() throws IOException {
-        String code = withoutBlanks(Files.readString(THIS_FILE));
-        List<String> blocks =
-                BLOCK.matcher(section())
-                        .results()
-                        .map(found -> withoutBlanks(found.group(1)))
-                        .toList();
-        assertThat(blocks).hasSize(4).allMatch(code::contains);
-    }
-
     private static String section() throws IOException {
         String page = Files.readString(PAGE);
         String section = page.substring(page.indexOf("\n## Guards"));
         return section.substring(0, section.indexOf("\n## ", 1));
-    }
-
-    private static String withoutBlanks(String text) {
-        return text.replaceAll("\\s", "");
     }
 }

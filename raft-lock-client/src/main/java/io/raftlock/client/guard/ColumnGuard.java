@@ -7,25 +7,37 @@ import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * Protects single rows, each by a column of its own with the highest token that wrote it. Works
- * with and without a transaction. Safe for use by several threads.
+ * Protects single rows, each by a fence: a column with the highest token that the row has seen.
+ * Works with and without a transaction. Safe for use by several threads.
  *
  * <pre>{@code
  * ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
- * accounts.update(connection, grant.token(), "A-7", "balance = ?", 175); // throws StaleTokenException
+ * accounts.raiseFence(connection, token, "A-7");
+ * long balance = readBalance(connection, "A-7");
+ * accounts.update(connection, token, "A-7", "balance = ?", balance + amount);
  * }</pre>
  *
- * <p>The column is a {@code BIGINT}; NULL means that no token has been seen. Where a lock protects
- * more than one row, use a {@link TableGuard}.
+ * <p>Call {@link #raiseFence} before the first read of the row. With {@link #update} alone, an
+ * earlier holder can still write between this holder's read and its write, and that update is lost.
+ *
+ * <p>The column is a {@code BIGINT}; NULL means that no token has been seen. All writers of a row
+ * must use the same exclusive lock. Where a lock protects more than one row, or rows that are
+ * inserted and deleted, use a {@link TableGuard}.
  */
 public final class ColumnGuard {
+    /** An SQLSTATE. */
+    private static final String SERIALIZATION_FAILURE = "40001";
+
     private final TokenColumn tokens;
 
     /**
+     * Names are matched like unquoted names in SQL, but may be keywords such as {@code user}.
+     *
      * @param table letters, digits and underscores, with or without a schema
      * @param keyColumn the primary key, or another column with unique values
      * @param tokenColumn for the tokens
@@ -40,15 +52,93 @@ public final class ColumnGuard {
     }
 
     /**
-     * Changes a row, unless a later holder of the lock has changed it already. One statement checks
-     * the token and writes.
+     * Raises the fence of a row to the token, so that no earlier holder of the lock can change the
+     * row any more. Call it before reading the row. A holder may call it more than once.
+     *
+     * <p>In auto-commit mode the fence is raised at once and for good. In a transaction, the row
+     * stays locked until the transaction ends, and later holders wait for that. A rollback lowers
+     * the fence again: raise it and read anew in the next transaction.
+     *
+     * @param key of the row
+     * @return false if there is no such row. Nothing is protected then: insert the row, and call
+     *     this method again before reading it
+     * @throws StaleTokenException if a later holder has raised the fence or changed the row
+     * @throws SQLException also the database's serialization failure, if the row has changed since
+     *     the transaction took its snapshot: roll back, and repeat the transaction
+     */
+    public boolean raiseFence(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        Objects.requireNonNull(key, "key");
+        if (raise(connection, token, key)) {
+            return true;
+        }
+        OptionalLong fence = read(connection, token, key);
+        if (fence.isPresent() && fence.getAsLong() < token.value()) {
+            // The row was inserted between the two statements.
+            if (raise(connection, token, key)) {
+                return true;
+            }
+            fence = read(connection, token, key);
+        }
+        if (!isAt(fence, token)) {
+            return false;
+        }
+        requireFenceInSnapshot(connection, token, key);
+        return true;
+    }
+
+    /**
+     * Returns whether the fence was lower. Only a row that changes is matched, so the count is the
+     * same whether the driver reports matched or changed rows.
+     */
+    private boolean raise(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        String statement =
+                "UPDATE %1$s SET %2$s = ? WHERE %3$s = ? AND (%2$s IS NULL OR %2$s < ?)"
+                        .formatted(
+                                tokens.table().quoted(connection),
+                                tokens.column().quoted(connection),
+                                tokens.keyColumn().quoted(connection));
+        try (PreparedStatement raise = connection.prepareStatement(statement)) {
+            raise.setLong(1, token.value());
+            raise.setObject(2, key);
+            raise.setLong(3, token.value());
+            return raise.executeUpdate() > 0;
+        }
+    }
+
+    /**
+     * In MySQL's REPEATABLE READ, a transaction sees the current version of a row only if it has
+     * changed the row itself. If another connection raised the fence to the same token, the
+     * snapshot may be from before that, and miss the last write of an earlier holder.
+     */
+    private void requireFenceInSnapshot(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        if (!connection.getAutoCommit() && !isAt(tokens.readSnapshot(connection, key), token)) {
+            throw new SQLTransactionRollbackException(
+                    "the row \"%s %s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
+                            .formatted(tokens.table(), key),
+                    SERIALIZATION_FAILURE);
+        }
+    }
+
+    private static boolean isAt(OptionalLong fence, FencingToken token) {
+        return fence.equals(OptionalLong.of(token.value()));
+    }
+
+    /**
+     * Changes a row, unless a later holder of the lock has raised its fence. One statement checks
+     * the token, raises the fence and writes. If the new values depend on a read, call {@link
+     * #raiseFence} before that read.
      *
      * @param key of the row
      * @param assignments what comes after SET in an UPDATE, such as {@code "balance = ?, name =
-     *     ?"}. Never put input of users here, but in the values
+     *     ?"}. It is used as it is, so quote keywords yourself. Never put input of users here, but
+     *     in the values
      * @param values of the parameters in the assignments
      * @return false if there is no such row
-     * @throws StaleTokenException if a later holder has changed the row; it stays as it is
+     * @throws StaleTokenException if a later holder has raised the fence or changed the row; it
+     *     stays as it is
      */
     public boolean update(
             Connection connection,
@@ -67,7 +157,7 @@ public final class ColumnGuard {
         // Inserted in between, or not counted because the row had the same values before, as in
         // MySQL with useAffectedRows.
         return write(connection, token, key, assignments, values) > 0
-                || read(connection, token, key).equals(OptionalLong.of(token.value()));
+                || isAt(read(connection, token, key), token);
     }
 
     /** Returns the highest token that the row has seen, if there is such a row. */
@@ -89,14 +179,12 @@ public final class ColumnGuard {
             throws SQLException {
         // On lines of its own, the condition cannot become part of a comment in the assignments.
         String statement =
-                "UPDATE %s SET %s = ?, %s\nWHERE %s = ? AND (%s IS NULL OR %s <= ?)"
+                "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s = ? AND (%2$s IS NULL OR %2$s <= ?)"
                         .formatted(
-                                tokens.table(),
-                                tokens.column(),
+                                tokens.table().quoted(connection),
+                                tokens.column().quoted(connection),
                                 assignments,
-                                tokens.keyColumn(),
-                                tokens.column(),
-                                tokens.column());
+                                tokens.keyColumn().quoted(connection));
         try (PreparedStatement update = connection.prepareStatement(statement)) {
             int at = 1;
             update.setLong(at++, token.value());

@@ -19,8 +19,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * request. Safe for use by several threads.
  *
  * <pre>{@code
- * marks.run(request.lockName(), request.token(), () -> store(request)); // throws StaleTokenException
+ * long balance = marks.call(read.lockName(), read.token(), () -> load(read));
+ * marks.run(write.lockName(), write.token(), () -> store(write));
  * }</pre>
+ *
+ * <p>Pass a holder's reads through the marks as well as its writes. Otherwise an earlier holder can
+ * still write between this holder's read and its write, and that update is lost.
  *
  * <p>The marks end with the process. Where several processes serve the requests, or the data
  * outlives them, guard the data in its database.

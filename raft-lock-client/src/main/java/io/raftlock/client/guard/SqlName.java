@@ -1,30 +1,67 @@
 package io.raftlock.client.guard;
 
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Names of tables and columns, which cannot be parameters of a statement. */
+/** The name of a table or column, which cannot be a parameter of a statement. */
 final class SqlName {
     private static final String WORD = "[A-Za-z_][A-Za-z0-9_]{0,62}";
     private static final Pattern COLUMN = Pattern.compile(WORD);
     private static final Pattern TABLE = Pattern.compile("(%s\\.)?%s".formatted(WORD, WORD));
 
-    private SqlName() {}
+    /** Row ids are pseudocolumns, and H2 does not find its {@code _ROWID_} in quotes. */
+    private static final Pattern ROW_ID = Pattern.compile("(?i)_?rowid_?");
 
-    static String table(String name) {
+    private final String name;
+
+    private SqlName(String name) {
+        this.name = name;
+    }
+
+    static SqlName table(String name) {
         return require(
                 TABLE,
                 name,
                 "a table is named by letters, digits and underscores, with or without its schema");
     }
 
-    static String column(String name) {
+    static SqlName column(String name) {
         return require(COLUMN, name, "a column is named by letters, digits and underscores");
     }
 
-    private static String require(Pattern pattern, String name, String rule) {
+    private static SqlName require(Pattern pattern, String name, String rule) {
         if (!pattern.matcher(name).matches()) {
             throw new IllegalArgumentException("%s, not \"%s\"".formatted(rule, name));
         }
+        return new SqlName(name);
+    }
+
+    /**
+     * Returns the name in quotes, so that it is never taken for a keyword such as {@code user}.
+     * Quoted names are case-sensitive, so it is first folded as the database folds unquoted ones.
+     */
+    String quoted(Connection connection) throws SQLException {
+        if (ROW_ID.matcher(name).matches()) {
+            return name;
+        }
+        DatabaseMetaData database = connection.getMetaData();
+        String stored = name;
+        if (database.storesUpperCaseIdentifiers()) {
+            stored = name.toUpperCase(Locale.ROOT);
+        } else if (database.storesLowerCaseIdentifiers()) {
+            stored = name.toLowerCase(Locale.ROOT);
+        }
+        // A database without quoted identifiers reports a space.
+        String quote = database.getIdentifierQuoteString().strip();
+        return quote + stored.replace(".", quote + "." + quote) + quote;
+    }
+
+    /** Returns the name as it was given, for messages. */
+    @Override
+    public String toString() {
         return name;
     }
 }

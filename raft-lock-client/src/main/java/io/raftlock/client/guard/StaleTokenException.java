@@ -3,7 +3,7 @@ package io.raftlock.client.guard;
 import io.raftlock.client.FencingToken;
 
 /**
- * A guard refused a write because a later holder of the lock has been there already: the caller has
+ * A guard refused a token because a later holder of the lock has been there already: the caller has
  * lost the lock, whether it knows it or not. Nothing was written by the refused call. Roll back the
  * transaction that it was part of; Spring does so for this exception, as it is unchecked.
  */

@@ -28,7 +28,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>Call {@code check} first in the transaction, so that it reads what earlier holders have
- * committed. Until the transaction ends, checks of the same lock wait, so no write of an earlier
+ * committed. In MySQL and MariaDB, any read before the check fixes a snapshot that may miss their
+ * writes. Until the transaction ends, checks of the same lock wait, so no write of an earlier
  * holder can come after that of a later one. Tokens may be equal: a holder may write often.
  *
  * <p>All isolation levels protect. Above READ COMMITTED, a check that had to wait may end with the
@@ -52,11 +53,13 @@ public final class TableGuard {
 
     /**
      * @param table letters, digits and underscores, with or without a schema: {@code
-     *     billing.lock_tokens}
+     *     billing.lock_tokens}. It is matched like an unquoted name in SQL, but may be a keyword
      * @throws IllegalArgumentException if the name is another
      */
     public TableGuard(String table) {
-        tokens = new TokenColumn(SqlName.table(table), "lock_name", "token");
+        tokens =
+                new TokenColumn(
+                        SqlName.table(table), SqlName.column("lock_name"), SqlName.column("token"));
     }
 
     /**
@@ -66,7 +69,7 @@ public final class TableGuard {
     public void createTable(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         try (Statement statement = connection.createStatement()) {
-            statement.execute(dialect.create(tokens.table()));
+            statement.execute(dialect.create(tokens.table().quoted(connection)));
         }
     }
 
@@ -142,7 +145,8 @@ public final class TableGuard {
 
     private boolean execute(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
-        try (PreparedStatement raise = connection.prepareStatement(dialect.raise(tokens.table()))) {
+        String statement = dialect.raise(tokens.table().quoted(connection));
+        try (PreparedStatement raise = connection.prepareStatement(statement)) {
             raise.setObject(1, key);
             raise.setLong(2, token.value());
             raise.setLong(3, token.value());

@@ -11,13 +11,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** Rows that remember the highest token that wrote them. */
+/** Rows that remember the highest token that they have seen. */
 class ColumnGuardTest {
     private final ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
     private Connection connection;
@@ -79,9 +80,43 @@ class ColumnGuardTest {
         assertThat(update(10, 2, "balance = ?", 6)).isTrue();
     }
 
+    private boolean raiseFence(long token, int id) throws SQLException {
+        return accounts.raiseFence(connection, new FencingToken(token), id);
+    }
+
+    @Test
+    void aRaisedFenceRefusesEarlierHoldersAndChangesNothingElse() throws SQLException {
+        assertThat(raiseFence(20, 1)).isTrue();
+        assertThatThrownBy(() -> update(10, 1, "balance = ?", 6))
+                .isInstanceOf(StaleTokenException.class);
+        assertThatThrownBy(() -> raiseFence(10, 1)).isInstanceOf(StaleTokenException.class);
+        assertThat(raiseFence(20, 1)).isTrue();
+        assertThat(row(1)).isEqualTo("100 Ada 20");
+        assertThat(row(2)).isEqualTo("100 Bob 0");
+    }
+
+    @Test
+    void aRowThatIsInsertedWhileItsFenceIsRaisedGetsTheFence() throws SQLException {
+        Connection racing =
+                (Connection)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {Connection.class},
+                                (proxy, method, arguments) -> {
+                                    if (method.getName().equals("prepareStatement")
+                                            && arguments[0].toString().startsWith("SELECT")) {
+                                        execute("INSERT INTO account VALUES (3, 0, 'Eve', 5)");
+                                    }
+                                    return method.invoke(connection, arguments);
+                                });
+        assertThat(accounts.raiseFence(racing, new FencingToken(10), 3)).isTrue();
+        assertThat(row(3)).isEqualTo("0 Eve 10");
+    }
+
     @Test
     void aRowThatIsNotThereIsReported() throws SQLException {
         assertThat(update(10, 3, "balance = ?", 5)).isFalse();
+        assertThat(raiseFence(10, 3)).isFalse();
     }
 
     @Test
