@@ -1,7 +1,7 @@
 CREATE TABLE IF NOT EXISTS account (
     id BIGINT PRIMARY KEY,
     balance BIGINT NOT NULL,
-    -- The highest fencing token that has written the row.
+    -- The highest fencing token that the row has seen.
     fence BIGINT NOT NULL
 );
 

@@ -12,8 +12,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * The storage that the lock protects. Each row remembers the highest token that wrote it, and takes
- * no write with a lower one: it is safe from a client that has lost the lock and does not know it.
+ * The storage that the lock protects. Each row remembers the highest token that read or wrote it,
+ * and takes no write with a lower one: it is safe from a client that has lost the lock and does not
+ * know it.
  */
 final class AccountTable implements AutoCloseable {
     private static final ColumnGuard GUARD = new ColumnGuard("account", "id", "fence");
@@ -55,9 +56,21 @@ final class AccountTable implements AutoCloseable {
     }
 
     /**
+     * Reads under the lock that was granted with the token. No earlier holder can write afterwards.
+     *
+     * @throws StaleTokenException if a later holder has read or written
+     */
+    long read(String id, FencingToken token) throws SQLException {
+        if (!GUARD.raiseFence(connection, token, id)) {
+            throw new DemoFailure("no account " + id);
+        }
+        return balance(id);
+    }
+
+    /**
      * Writes under the lock that was granted with the token.
      *
-     * @throws StaleTokenException if a later holder has written
+     * @throws StaleTokenException if a later holder has read or written
      */
     void write(String id, long balance, FencingToken token) throws SQLException {
         if (!GUARD.update(connection, token, id, "balance = ?", balance)) {
@@ -75,6 +88,7 @@ final class AccountTable implements AutoCloseable {
         }
     }
 
+    /** Reads without a token, so the result must not be the basis of a guarded write. */
     long balance(String id) throws SQLException {
         try (PreparedStatement query =
                 connection.prepareStatement("SELECT balance FROM account WHERE id = ?")) {

@@ -17,8 +17,8 @@ import java.util.Arrays;
  * on its input, and writes the new balance. Prints a line when it has read, and one when it has
  * written or was refused.
  *
- * <p>Arguments: the account, which is also the name of the lock; the amount; whether the write is
- * guarded; the JDBC URL of the {@link AccountTable}; the nodes' addresses.
+ * <p>Arguments: the account, which is also the name of the lock; the amount; whether the read and
+ * the write are guarded; the JDBC URL of the {@link AccountTable}; the nodes' addresses.
  */
 public final class Depositor {
     static final Duration TTL = Duration.ofSeconds(2);
@@ -45,7 +45,8 @@ public final class Depositor {
                                 .sessionTtl(TTL)
                                 .build();
                 LockGrant grant = client.lock(account).acquire()) {
-            long balance = accounts.balance(account);
+            long balance =
+                    guarded ? accounts.read(account, grant.token()) : accounts.balance(account);
             System.out.printf("reads %d under token %d%n", balance, grant.token().value());
             awaitLine();
             if (guarded) {

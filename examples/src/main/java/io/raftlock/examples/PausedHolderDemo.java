@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * Shows what a paused holder of a lock does to the data, without a guard and with one. A and B each
  * add to an account under one lock; A is stopped between its read and its write, for longer than
- * its session lives. Ends with 0 if the guard kept what B wrote, and the data was damaged without
- * it.
+ * its session lives, and goes on when B has read. Ends with 0 if a deposit was lost without the
+ * guard, and none with it.
  *
  * <p>Arguments: the JDBC URL of a database without a table {@code account} (by default an H2 in
  * memory), then the nodes' addresses for clients (by default those of {@code scripts/cluster}).
@@ -68,11 +68,12 @@ public final class PausedHolderDemo {
                         .formatted(OF_A, OF_B));
         narrator.part("Without a guard");
         long damaged = deposit("unguarded", false);
-        narrator.add("the balance is %d: B's %d are lost".formatted(damaged, OF_B));
+        narrator.add("the balance is %d: A's %d are lost".formatted(damaged, OF_A));
         narrator.part("With a guard");
-        long kept = deposit("guarded", true);
-        narrator.add("the balance is %d: A knows that it has to try again".formatted(kept));
-        return damaged == OF_A && kept == OF_B;
+        deposit("guarded", true);
+        long kept = retry("guarded");
+        narrator.add("the balance is %d: nothing is lost".formatted(kept));
+        return damaged == OF_B && kept == OF_A + OF_B;
     }
 
     /** Returns the balance after the deposits of A and B. */
@@ -85,11 +86,22 @@ public final class PausedHolderDemo {
             narrator.tell("A", "is stopped (SIGSTOP) before it can write");
             try (DepositorProcess b = start(account, OF_B, guarded)) {
                 narrator.tell("B", b.line());
+                a.resume();
+                narrator.tell("A", "goes on (SIGCONT), as if it still had the lock");
+                narrator.tell("A", a.line());
                 b.proceed();
                 narrator.tell("B", b.line());
             }
-            a.resume();
-            narrator.tell("A", "goes on (SIGCONT), as if it still had the lock");
+        }
+        return accounts.balance(account);
+    }
+
+    /** Returns the balance after A has repeated the deposit that was refused. */
+    private long retry(String account) throws SQLException {
+        narrator.tell("A", "tries again");
+        try (DepositorProcess a = start(account, OF_A, true)) {
+            narrator.tell("A", a.line());
+            a.proceed();
             narrator.tell("A", a.line());
         }
         return accounts.balance(account);

@@ -45,6 +45,16 @@ class AccountTableTest {
     }
 
     @Test
+    void aHolderThatWasPausedIsRefusedOnceTheNextHasRead() throws SQLException {
+        long seenByEarlier = accounts.read("a", new FencingToken(10));
+        long seenByLater = accounts.read("a", new FencingToken(20));
+        assertThatThrownBy(() -> write(seenByEarlier + 50, 10))
+                .isInstanceOf(StaleTokenException.class);
+        write(seenByLater + 7, 20);
+        assertThat(accounts.balance("a")).isEqualTo(7);
+    }
+
+    @Test
     void aHolderThatWasPausedIsRefusedOnceTheNextHasWritten() throws SQLException {
         write(5, 10);
         write(7, 20);

@@ -40,7 +40,10 @@ class PausedHolderIT {
                             Map.of());
             assertThat(result.exitCode()).as(result.output()).isZero();
             assertThat(result.output())
-                    .contains("B's 50 are lost", "A        is refused: the token", "balance is 50");
+                    .contains(
+                            "balance is 50: A's 10 are lost",
+                            "A        is refused: the token",
+                            "balance is 60");
         }
     }
 }

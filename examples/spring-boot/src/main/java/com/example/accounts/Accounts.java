@@ -1,5 +1,7 @@
 package com.example.accounts;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.spring.boot.Locked;
 import io.raftlock.spring.boot.LockedToken;
 
@@ -7,9 +9,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
+import java.sql.Connection;
+
 /** The balances, each of which one instance changes at a time. */
 @Service
 public class Accounts {
+    private static final ColumnGuard GUARD = new ColumnGuard("account", "id", "fence");
+
     private final JdbcTemplate jdbc;
 
     Accounts(JdbcTemplate jdbc) {
@@ -26,30 +32,22 @@ public class Accounts {
     }
 
     /**
-     * Reads the balance, computes, and writes. Without the lock, two instances that do this at the
-     * same time would lose a deposit.
+     * Reads the balance, computes, and writes. The lock makes instances take turns, and the fence
+     * keeps one that was paused past the end of its lock from overwriting a deposit.
      */
     @Locked(name = "accounts/#{#id}", maxWait = "5s")
     @Transactional
     public long deposit(long id, long amount) {
-        long balance = balance(id) + amount;
-        long token = LockedToken.current().value();
+        FencingToken token = LockedToken.current();
         jdbc.update(
                 "INSERT INTO account SELECT ?, 0, 0 WHERE NOT EXISTS"
                         + " (SELECT 1 FROM account WHERE id = ?)",
                 id,
                 id);
-        // The row remembers the highest token and takes no write with a lower one.
-        int rows =
-                jdbc.update(
-                        "UPDATE account SET balance = ?, fence = ? WHERE id = ? AND fence <= ?",
-                        balance,
-                        token,
-                        id,
-                        token);
-        if (rows == 0) {
-            throw new IllegalStateException("the lock was lost, and a later holder has written");
-        }
+        // Before the read. This refuses a stale token, and locks the row until the commit.
+        jdbc.execute((Connection connection) -> GUARD.raiseFence(connection, token, id));
+        long balance = balance(id) + amount;
+        jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
         return balance;
     }
 }

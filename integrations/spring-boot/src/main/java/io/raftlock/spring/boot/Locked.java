@@ -14,12 +14,16 @@ import java.lang.annotation.Target;
  * <pre>{@code
  * @Locked(name = "orders/#{#id}", maxWait = "2s")
  * @Transactional
- * public void pay(long id) {
- *     jdbc.update(
- *             "UPDATE orders SET paid = TRUE, fence = ? WHERE id = ? AND fence <= ?",
- *             LockedToken.current().value(), id, LockedToken.current().value());
+ * public void pay(long id, BigDecimal amount) {
+ *     FencingToken token = LockedToken.current();
+ *     jdbc.execute((Connection connection) -> orders.raiseFence(connection, token, id));
+ *     // ... read and write the order ...
  * }
  * }</pre>
+ *
+ * <p>Here {@code orders} is a {@link io.raftlock.client.guard.ColumnGuard}. Raising its fence
+ * before the first read protects the row from a holder that has lost the lock and does not know it
+ * yet.
  *
  * <p>The lock is taken before a transaction of the method begins, and released after its commit. If
  * the caller has a transaction that the method joins, the lock is held until that has ended.
