@@ -29,6 +29,15 @@ public interface EntryObserver {
     void applied(long index, long term, ByteBuffer entry);
 
     /**
+     * Called before an entry is decoded and applied. With {@link #afterEntry}, which follows on the
+     * same thread, it lets an observer measure what the entry costs.
+     */
+    default void beforeEntry(long index) {}
+
+    /** Called when an entry has been applied and its answers and notices have been queued. */
+    default void afterEntry(long index) {}
+
+    /**
      * Returns a new instance of each observer on the class path.
      *
      * @throws NodeStartException if one cannot be created

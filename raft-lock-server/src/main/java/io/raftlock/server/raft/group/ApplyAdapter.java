@@ -113,6 +113,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     private void applyOne(Iterator entries) {
         long index = entries.getIndex();
         try {
+            listeners.beforeEntry(index);
             if (entries.done() instanceof PendingEntry pending) {
                 metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());
@@ -125,6 +126,7 @@ final class ApplyAdapter extends StateMachineAdapter {
                 listeners.show(entries);
                 applied(index, applied);
             }
+            listeners.afterEntry(index);
         } catch (FutureFormatException future) {
             failures.report(
                     "entry %d cannot be applied: %s".formatted(index, future.getMessage()), future);

@@ -34,6 +34,18 @@ final class LogListeners {
         }
     }
 
+    void beforeEntry(long index) {
+        for (EntryObserver observer : observers) {
+            observer.beforeEntry(index);
+        }
+    }
+
+    void afterEntry(long index) {
+        for (EntryObserver observer : observers) {
+            observer.afterEntry(index);
+        }
+    }
+
     /** Shows the current entry to the observers. Each gets a view of its own of the bytes. */
     void show(Iterator entries) {
         try {

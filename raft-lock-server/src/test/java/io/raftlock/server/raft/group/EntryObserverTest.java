@@ -70,6 +70,36 @@ class EntryObserverTest {
     }
 
     @Test
+    void observersAreToldBeforeAndAfterEachEntry() throws Exception {
+        Queue<String> calls = new ConcurrentLinkedQueue<>();
+        EntryObserver observer =
+                new EntryObserver() {
+                    @Override
+                    public void beforeEntry(long index) {
+                        calls.add("before " + index);
+                    }
+
+                    @Override
+                    public void applied(long index, long term, ByteBuffer entry) {
+                        calls.add("applied " + index);
+                    }
+
+                    @Override
+                    public void afterEntry(long index) {
+                        calls.add("after " + index);
+                    }
+                };
+        try (TestGroup group = new TestGroup(root, 1)) {
+            group.observers.put("n1", List.of(observer));
+            group.startAll();
+            group.openSession();
+            TestGroup.await(() -> calls.size() >= 3, "an entry is done");
+            String index = calls.element().replace("before ", "");
+            assertThat(calls).startsWith("before " + index, "applied " + index, "after " + index);
+        }
+    }
+
+    @Test
     void observersSeeAnEntryBeforeItIsAnswered() throws Exception {
         Observer observer = new Observer();
         try (TestGroup group = new TestGroup(root, 1)) {
