@@ -16,7 +16,11 @@ final class Clients implements AutoCloseable {
     private final List<RaftLockClient> all = new ArrayList<>();
 
     Clients(Nodes nodes) {
-        for (int i = 0; i < COUNT; i++) {
+        this(nodes, COUNT);
+    }
+
+    Clients(Nodes nodes, int count) {
+        for (int i = 0; i < count; i++) {
             all.add(
                     RaftLockClient.builder()
                             .endpoints(nodes.endpoints().toArray(String[]::new))
@@ -28,7 +32,7 @@ final class Clients implements AutoCloseable {
 
     /** Returns the client of the caller, or lock, of that number. */
     RaftLockClient of(int number) {
-        return all.get(number % COUNT);
+        return all.get(number % all.size());
     }
 
     @Override

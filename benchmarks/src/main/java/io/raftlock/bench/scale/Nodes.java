@@ -76,6 +76,25 @@ final class Nodes {
                 () -> leader.value(WAITERS).orElse(-1.0) == number);
     }
 
+    /** Waits until all nodes have applied what the leader has applied now. */
+    void awaitApplied() throws InterruptedException {
+        double wanted = leaderValue(APPLIED);
+        for (int node = 0; node < count(); node++) {
+            NodeMeter meter = meter(node);
+            Await.until(
+                    "all nodes have caught up",
+                    BOUND,
+                    () -> meter.value(APPLIED).orElse(0.0) >= wanted);
+        }
+    }
+
+    /** Returns the value of a meter of the leader. */
+    double leaderValue(String meter) throws InterruptedException {
+        return meter(awaitLeader())
+                .value(meter)
+                .orElseThrow(() -> new LoadFailure("the leader does not answer"));
+    }
+
     /** Returns how many processors each node keeps busy, of twenty seconds after a minute. */
     double[] cores() throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
@@ -117,10 +136,7 @@ final class Nodes {
      * @return how many seconds it took until it had applied what the leader had before
      */
     double start(int node) throws IOException, InterruptedException {
-        double wanted =
-                meter(awaitLeader())
-                        .value(APPLIED)
-                        .orElseThrow(() -> new LoadFailure("the leader does not answer"));
+        double wanted = leaderValue(APPLIED);
         long start = System.nanoTime();
         servers.restore(node);
         NodeMeter started = meter(node);
@@ -143,7 +159,8 @@ final class Nodes {
         }
     }
 
-    private Path folder(int node) {
+    /** Returns the working directory of a node. */
+    Path folder(int node) {
         return data.resolve("s" + (node + 1));
     }
 }

@@ -90,6 +90,22 @@ public final class ScaleCommand implements Callable<Integer> {
     private int waiters;
 
     @Option(
+            names = "--crowd",
+            paramLabel = "N",
+            defaultValue = "100000",
+            description =
+                    "readers or waiters of one lock, while the processor time of each log entry is"
+                            + " measured (default: ${DEFAULT-VALUE})")
+    private int crowd;
+
+    @Option(
+            names = "--crowd-clients",
+            paramLabel = "N",
+            defaultValue = "8",
+            description = "clients that share the crowd (default: ${DEFAULT-VALUE})")
+    private int crowdClients;
+
+    @Option(
             names = "--names",
             paramLabel = "N",
             defaultValue = "5000000",
@@ -167,6 +183,7 @@ public final class ScaleCommand implements Callable<Integer> {
         add(chosen, locks, new LocksScenario(locks));
         add(chosen, Math.min(listed, listPairs), new ListsScenario(listed, listPairs));
         add(chosen, waiters, new WaitersScenario(waiters));
+        add(chosen, Math.min(crowd, crowdClients), new CrowdScenario(crowd, crowdClients));
         add(chosen, names, new NamesScenario(names));
         add(chosen, growthLocks, new GrowthScenario(Kind.LOCKS, growthLocks));
         add(chosen, growthSessions, new GrowthScenario(Kind.SESSIONS, growthSessions));
@@ -183,7 +200,7 @@ public final class ScaleCommand implements Callable<Integer> {
     private static void onNodes(Path data, Scenario scenario, Report report)
             throws IOException, InterruptedException {
         Nodes nodes;
-        try (Servers servers = Servers.startLarge(data)) {
+        try (Servers servers = scenario.startNodes(data)) {
             nodes = new Nodes(servers, data);
             scenario.run(nodes, report);
         }

@@ -1,6 +1,7 @@
 package io.raftlock.bench.server;
 
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.cli.Main;
 import io.raftlock.testkit.cluster.Distribution;
 import io.raftlock.testkit.host.Programs;
 
@@ -106,6 +107,15 @@ public final class Recipes {
         return three(number -> node(Distribution.find(), number, LARGE));
     }
 
+    static List<Launch> largeNodes(Path classes) {
+        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
+        command.addAll(LARGE);
+        command.addAll(NODE_OPTIONS);
+        command.addAll(List.of("-cp", Distribution.find().jar() + File.pathSeparator + classes));
+        command.addAll(List.of(Main.class.getName(), "server", "--config", "@config@"));
+        return three(number -> node(number, command));
+    }
+
     /** Returns the port for the operators of a node of raft-lock. */
     static int adminPort(int number) {
         return 27_500 + number;
@@ -114,7 +124,10 @@ public final class Recipes {
     private static Launch node(Distribution build, int number, List<String> options) {
         List<String> flags = new ArrayList<>(options);
         flags.addAll(NODE_OPTIONS);
-        List<String> command = build.server(flags, Path.of("@config@"));
+        return node(number, build.server(flags, Path.of("@config@")));
+    }
+
+    private static Launch node(int number, List<String> command) {
         return new Launch(number, "raft-lock.yaml", command, 27_400 + number);
     }
 

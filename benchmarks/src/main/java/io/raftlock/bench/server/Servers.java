@@ -58,6 +58,11 @@ public final class Servers implements AutoCloseable {
         return start(Recipes.largeNodes(), folder, new Site.Loopback());
     }
 
+    /** As {@link #startLarge(Path)}, with a folder of further classes for the nodes. */
+    public static Servers startLarge(Path folder, Path classes) throws IOException {
+        return start(Recipes.largeNodes(classes), folder, new Site.Loopback());
+    }
+
     /** As {@link #start(PeerSystem, Path, Site)}, nodes of that build of raft-lock. */
     public static Servers start(Distribution build, Path folder, Site site) throws IOException {
         return start(Recipes.nodes(build), folder, site);
