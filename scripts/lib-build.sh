@@ -121,3 +121,20 @@ require_benchmarks() {
     benchmarks=$(jar_of "$benchmarks_target" raft-lock-benchmarks) ||
         fail "the build made no benchmarks"
 }
+
+# Builds the node of a commit, once, and sets baseline_node and baseline_client to its jars.
+require_baseline() {
+    local commit tree target clients
+    commit=$(git -C "$root" rev-parse --quiet --verify "$1^{commit}") ||
+        failure_code=2 fail "found \"$1\", expected a commit, as in: scripts/${0##*/} HEAD~1"
+    tree=$benchmarks_target/baseline/$commit
+    target=$tree/raft-lock-server/target
+    if [[ ! -f $target/.built ]]; then
+        mkdir -p "$tree"
+        git -C "$root" archive "$commit" | tar -x -C "$tree"
+        root=$tree build "$target" raft-lock-server
+    fi
+    baseline_node=$(jar_of "$target" raft-lock-server) || fail "the build of $1 made no node"
+    clients=("$target"/lib/raft-lock-client-*.jar)
+    baseline_client=${clients[0]}
+}

@@ -1,0 +1,25 @@
+package io.raftlock.bench.upgrade;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs blocking calls on threads of their own, as locks that belong to threads need. */
+final class Threads {
+    private Threads() {}
+
+    static <T> CompletableFuture<T> start(Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Thread thread =
+                new Thread(
+                        () -> {
+                            try {
+                                result.complete(task.call());
+                            } catch (Exception | LinkageError e) {
+                                result.completeExceptionally(e);
+                            }
+                        });
+        thread.setDaemon(true);
+        thread.start();
+        return result;
+    }
+}

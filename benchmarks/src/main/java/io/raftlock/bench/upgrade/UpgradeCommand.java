@@ -1,0 +1,170 @@
+package io.raftlock.bench.upgrade;
+
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockException;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.testkit.cluster.Distribution;
+import io.raftlock.testkit.host.Await;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+/** The {@code upgrade-from} command. */
+@Command(
+        name = "upgrade-from",
+        mixinStandardHelpOptions = true,
+        customSynopsis = "upgrade-from COMMIT [OPTIONS]",
+        description = {
+            "Fills a cluster of that commit with all kinds of state, and upgrades it to this build"
+                    + " node by node, under load from the client of that commit. After each node,"
+                    + " every member leads once, and the digests must agree. Then it restores a"
+                    + " backup from before the upgrade and one from after it.",
+            "Exits with 1 at the first check that fails. Takes about five minutes."
+        })
+public final class UpgradeCommand implements Callable<Integer> {
+    private static final int FAILED = 1;
+    private static final int ROUNDS_PER_LEADER = 500;
+
+    @Option(names = "--node-jar", required = true, hidden = true)
+    private Path nodeJar = Path.of("");
+
+    @Option(
+            names = "--folder",
+            paramLabel = "FOLDER",
+            description =
+                    "a new folder for the nodes' data and logs (default:"
+                            + " benchmarks/target/upgrade-PID)")
+    private Path folder =
+            Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
+                    .resolveSibling("upgrade-" + ProcessHandle.current().pid());
+
+    /** Runs the command and ends the process with its exit code. */
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new UpgradeCommand()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        folder = folder.toAbsolutePath().normalize();
+        if (Files.exists(folder)) {
+            System.err.printf("upgrade-from: %s exists: name a new folder%n", folder);
+            return CommandLine.ExitCode.USAGE;
+        }
+        System.out.println(
+                "client: "
+                        + RaftLockClient.class.getProtectionDomain().getCodeSource().getLocation());
+        try {
+            check(new Distribution(nodeJar.toAbsolutePath()), Distribution.find());
+        } catch (IllegalStateException | LockException e) {
+            System.err.printf("upgrade-from: %s%nThe logs are in %s%n", e.getMessage(), folder);
+            return FAILED;
+        }
+        System.out.println("upgrade-from: all checks passed");
+        return 0;
+    }
+
+    private void check(Distribution old, Distribution current)
+            throws IOException, InterruptedException {
+        DurableState durable;
+        FencingToken lastToken;
+        try (MixedCluster cluster = new MixedCluster(folder.resolve("upgraded"))) {
+            cluster.startAll(old);
+            durable = DurableState.create(cluster, old);
+            RaftLockClient.Builder clients = cluster.client().credentials(durable.user());
+            try (HeldState held = new HeldState(clients);
+                    MixedLoad load = new MixedLoad(clients)) {
+                new Upgrade(cluster, clients, held, load, folder).run(old, current);
+            }
+            durable.verify(cluster);
+            lastToken = nextToken(clients);
+        }
+        for (String backup : List.of("before", "after")) {
+            try (MixedCluster cluster = new MixedCluster(folder.resolve("restored-" + backup))) {
+                cluster.command(current, "restore", backupFile(folder, backup));
+                cluster.startAll(current);
+                durable.verify(cluster);
+                FencingToken token = nextToken(cluster.client().credentials(durable.user()));
+                Expect.that(token.compareTo(lastToken) > 0, "tokens rise after a restore");
+                print("restored the backup from " + backup, cluster.awaitEqualDigests());
+            }
+        }
+    }
+
+    /** Takes a lock that was held at the time of both backups. */
+    private static FencingToken nextToken(RaftLockClient.Builder clients) {
+        try (RaftLockClient client = clients.build()) {
+            return Expect.completes(client.lock("held/mutex").acquireAsync(), "the mutex is free")
+                    .token();
+        }
+    }
+
+    private static String backupFile(Path folder, String name) {
+        return folder.resolve(name + ".backup").toString();
+    }
+
+    private static void print(String step, NodeStatus status) {
+        System.out.printf(
+                Locale.ROOT,
+                "%s: all nodes have digest %s at entry %,d%n",
+                step,
+                status.digest(),
+                status.appliedIndex());
+    }
+
+    /** The steps that run under load. */
+    private record Upgrade(
+            MixedCluster cluster,
+            RaftLockClient.Builder clients,
+            HeldState held,
+            MixedLoad load,
+            Path folder) {
+
+        void run(Distribution old, Distribution current) throws InterruptedException {
+            lead(0, "n1", old);
+            cluster.command(old, "backup", backupFile(folder, "before"));
+            int upgraded = 0;
+            for (String id : MixedCluster.IDS) {
+                cluster.restart(id, current);
+                upgraded++;
+                for (String leader : MixedCluster.IDS) {
+                    lead(upgraded, leader, current);
+                }
+            }
+            cluster.command(current, "backup", backupFile(folder, "after"));
+            // From a snapshot and a log in the new format.
+            cluster.restart("n1", current);
+            print("restarted n1", load.paused(cluster::awaitEqualDigests));
+            held.verify();
+            load.stop();
+            held.release();
+            print(
+                    String.format(
+                            Locale.ROOT, "released all, after %,d rounds of load", load.rounds()),
+                    cluster.awaitEqualDigests());
+        }
+
+        private void lead(int upgraded, String leader, Distribution commands)
+                throws InterruptedException {
+            cluster.makeLeader(leader, commands);
+            long rounds = load.rounds() + ROUNDS_PER_LEADER;
+            Await.until("the load goes on", Expect.BOUND, () -> load.rounds() >= rounds);
+            print(
+                    "%d of 3 upgraded, %s leads".formatted(upgraded, leader),
+                    load.paused(cluster::awaitEqualDigests));
+            String prefix = "probe/" + upgraded + "/" + leader + "/";
+            try (Probes probes = new Probes(cluster, clients, prefix)) {
+                System.out.println("  " + String.join("; ", load.paused(probes::run)));
+            }
+            held.verify();
+        }
+    }
+}
