@@ -18,6 +18,7 @@ import java.util.List;
 final class AnsweredRequests {
     private long answeredUpTo;
     private final ArrayList<SessionRecord.Answer> answers = new ArrayList<>();
+    private Footprint footprint = new Footprint();
 
     AnsweredRequests() {}
 
@@ -42,6 +43,7 @@ final class AnsweredRequests {
         answeredUpTo = upTo;
         int acknowledged = 0;
         while (acknowledged < answers.size() && answers.get(acknowledged).number() <= upTo) {
+            uncount(answers.get(acknowledged));
             acknowledged++;
         }
         answers.subList(0, acknowledged).clear();
@@ -90,9 +92,10 @@ final class AnsweredRequests {
     /** Adds the answer to a request, or replaces the one that it has. */
     void put(long number, Outcome outcome) {
         SessionRecord.Answer answer = new SessionRecord.Answer(number, outcome);
+        footprint.add(Footprint.ofAnswer(outcome));
         int index = indexOf(number);
         if (isAt(index, number)) {
-            answers.set(index, answer);
+            uncount(answers.set(index, answer));
         } else {
             answers.add(index, answer);
         }
@@ -103,6 +106,22 @@ final class AnsweredRequests {
         if (isAt(indexOf(number), number)) {
             put(number, outcome);
         }
+    }
+
+    /** Counts the answers, and all later ones, in the footprint of the whole state. */
+    void countIn(Footprint total) {
+        total.add(footprint.bytes());
+        footprint = total;
+    }
+
+    /** Drops all answers, when the session ends. */
+    void clear() {
+        answers.forEach(this::uncount);
+        answers.clear();
+    }
+
+    private void uncount(SessionRecord.Answer answer) {
+        footprint.add(-Footprint.ofAnswer(answer.outcome()));
     }
 
     List<SessionRecord.Answer> copy() {

@@ -1,26 +1,54 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 
 /**
- * An estimate of the heap that the state takes, on a JVM with compressed references. It follows
- * from the state alone and decides nothing in it: the leader refuses new state by it.
+ * An upper estimate of the heap that the state takes, on a JVM with compressed references. It
+ * follows from the state alone and decides nothing in it: the leader refuses new state by it.
+ *
+ * <p>Each size includes the entries in all indexes, with hash tables that have just grown. Left out
+ * are users and quotas, which only administrators add, and the room that hash tables and lists keep
+ * after they have shrunk. {@code FootprintTest} compares the estimate with the objects.
  */
 final class Footprint {
-    private static final int SESSION_BYTES = 900;
-    private static final int CLAIM_BYTES = 160;
+    static final int RECALL_BYTES = 104;
 
-    /** The entries of a claim in the indexes of one of its locks. */
-    private static final int SHARED_OR_WAITING_BYTES = 220;
+    /** A queue without its waiters. */
+    static final int QUEUE_BYTES = 376;
 
-    private static final int DEADLINE_BYTES = 80;
-    private static final int MUTEX_BYTES = 100;
-    private static final int QUEUE_OR_HOLDS_BYTES = 360;
-    private static final int STORED_BYTES = 330;
-    private static final int NAME_BYTES = 64;
+    private static final int CLIENT_BYTES = 456;
+    private static final int SESSION_BYTES = 760;
+    private static final int ANSWER_BYTES = 64;
+
+    private static final int LOCK_BYTES = 100;
+    private static final int SHARED_LOCK_BYTES = 400;
+
+    private static final int CLAIM_BYTES = 104;
+    private static final int MODE_BYTES = 24;
+    private static final int TERMS_BYTES = 56;
+    private static final int LIST_BYTES = 48;
+    private static final int IN_USE_BYTES = 100;
+
+    private static final int HOLD_BYTES = 152;
+    private static final int SHARED_HOLD_BYTES = 164;
+    private static final int DEADLINE_BYTES = 72;
+    private static final int HANDOVER_BYTES = 32;
+
+    private static final int WAIT_BYTES = 64;
+    private static final int PLACE_IN_QUEUE_BYTES = 108;
+    private static final int UNTIMED_WAIT_BYTES = 152;
+    private static final int LARGE_REQUEST_BYTES = 72;
+    private static final int SET_PASS_BYTES = 120;
+
+    private static final int STORED_BYTES = 288;
+
+    private static final int TREE_ENTRY_BYTES = 40;
+    private static final int NAME_BYTES = 16;
+    private static final int STRING_BYTES = 40;
 
     private long bytes;
 
@@ -32,45 +60,78 @@ final class Footprint {
         bytes += more;
     }
 
+    /** Returns the size of a client's counts, and of its shares of the tables. */
+    static long ofClient(String name) {
+        return CLIENT_BYTES + ofText(name);
+    }
+
+    /** Returns the size of a session without its claims, answers and recalls. */
     static long ofSession(ClientMetadata client) {
         return SESSION_BYTES + ofText(client.name()) + ofText(client.host());
     }
 
+    static long ofAnswer(Outcome outcome) {
+        return ANSWER_BYTES
+                + (outcome instanceof Outcome.Refused refused ? ofText(refused.detail()) : 0);
+    }
+
+    /** Returns the size of a lock without its claims and its queue. */
+    static long ofLock(Lock lock) {
+        return LOCK_BYTES
+                + ofName(lock.name())
+                + (lock.kind() == LockMode.Kind.MUTEX ? 0 : SHARED_LOCK_BYTES);
+    }
+
     static long ofWait(Claim claim) {
-        return ofClaim(claim) + (long) claim.lockCount() * SHARED_OR_WAITING_BYTES;
+        return WAIT_BYTES
+                + ofRequest(claim.lock())
+                + (long) claim.lockCount() * PLACE_IN_QUEUE_BYTES
+                + (claim.isUntimed() ? UNTIMED_WAIT_BYTES : 0)
+                + (claim.permits() > 1 ? LARGE_REQUEST_BYTES : 0)
+                + (claim.lock().isSet() ? SET_PASS_BYTES : 0);
     }
 
     static long ofHold(Grant hold) {
-        boolean isShared = hold.claim().lock().mode().kind() != LockMode.Kind.MUTEX;
-        Grant takenUp = hold.takenUp();
-        return ofClaim(hold.claim())
-                + (isShared ? SHARED_OR_WAITING_BYTES : 0)
-                + (hold.hasDeadline() ? (isShared ? 2 : 1) * DEADLINE_BYTES : 0)
-                + (takenUp == null ? 0 : ofClaim(takenUp.claim()));
-    }
-
-    private static long ofClaim(Claim claim) {
-        LockRequest request = claim.lock();
-        long total = CLAIM_BYTES + ofName(request.name()) + ofText(request.metadata());
-        for (LockName other : request.terms().others()) {
-            total += ofName(other);
+        LockRequest request = hold.claim().lock();
+        long total = HOLD_BYTES + ofRequest(request) + (hold.hasDeadline() ? DEADLINE_BYTES : 0);
+        if (request.mode().kind() != LockMode.Kind.MUTEX) {
+            total += SHARED_HOLD_BYTES + (hold.hasDeadline() ? TREE_ENTRY_BYTES : 0);
         }
-        return total + (long) request.terms().inUse().size() * DEADLINE_BYTES;
+        Grant takenUp = hold.takenUp();
+        return total
+                + (hold.handover() == null ? 0 : HANDOVER_BYTES)
+                + (takenUp == null ? 0 : ofHold(takenUp));
     }
 
-    /** Returns the size of a lock without its claims and its name, which a claim has. */
-    static long ofLock(Lock lock) {
-        return MUTEX_BYTES + (lock.kind() == LockMode.Kind.MUTEX ? 0 : QUEUE_OR_HOLDS_BYTES);
+    /** A claim of one lock shares that lock's name, while a set has names of its own. */
+    private static long ofRequest(LockRequest request) {
+        AcquireTerms terms = request.terms();
+        long total = CLAIM_BYTES + ofText(request.metadata());
+        if (request.mode().kind() != LockMode.Kind.MUTEX) {
+            total += MODE_BYTES;
+        }
+        if (terms.minHoldMillis() != 0 || terms.hasCaching() || request.isSet()) {
+            total += TERMS_BYTES;
+        }
+        if (!terms.inUse().isEmpty()) {
+            total += LIST_BYTES + (long) terms.inUse().size() * IN_USE_BYTES;
+        }
+        if (request.isSet()) {
+            total += LIST_BYTES;
+            for (LockName name : request.names()) {
+                total += ofName(name) + Integer.BYTES;
+            }
+        }
+        return total;
     }
 
-    static long ofQueue() {
-        return QUEUE_OR_HOLDS_BYTES;
-    }
-
+    /** A reservation is counted as a hold. The key of a table can be another copy of the name. */
     static long ofStored(StoredEntry entry) {
         return entry.kind() == StoredEntry.Kind.RESERVATION
-                ? 2 * DEADLINE_BYTES
-                : STORED_BYTES + ofName(entry.name());
+                ? 0
+                : STORED_BYTES
+                        + 2 * ofName(entry.name())
+                        + (entry.deadlineMillis() == 0 ? 0 : TREE_ENTRY_BYTES);
     }
 
     private static long ofName(LockName name) {
@@ -79,11 +140,13 @@ final class Footprint {
 
     /** A string takes one byte for each character if all are in Latin-1, and two otherwise. */
     private static long ofText(String text) {
+        int length = text.length();
         for (int at = 0; at < text.length(); at++) {
             if (text.charAt(at) > 0xFF) {
-                return 2L * text.length();
+                length *= 2;
+                break;
             }
         }
-        return text.length();
+        return STRING_BYTES + ((length + 7) & -8);
     }
 }

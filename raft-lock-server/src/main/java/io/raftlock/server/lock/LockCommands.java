@@ -111,7 +111,7 @@ final class LockCommands {
         if (!RequestBounds.hold(acquire.lock())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Claim claim = new Claim(session.id(), acquire.number(), acquire.lock());
+        Claim claim = new Claim(session.id(), acquire.number(), locks.sharingName(acquire.lock()));
         endExpired(at, claim.names());
         Outcome overQuota = quotas.objectionToLocks(session, claim);
         if (overQuota != null) {

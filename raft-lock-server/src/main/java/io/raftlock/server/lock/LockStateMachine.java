@@ -60,7 +60,7 @@ public final class LockStateMachine {
         epochBase = from.epochBase();
         rules = new Rules(from.format());
         budget = new WorkBudget(capacity, rules);
-        ClientUsage clients = new ClientUsage();
+        ClientUsage clients = new ClientUsage(footprint);
         sessions = new Sessions(clients, footprint);
         locks = new Locks(capacity, rules, clients, footprint);
         recalls = new Recalls(sessions, locks, rules);

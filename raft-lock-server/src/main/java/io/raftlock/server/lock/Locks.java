@@ -182,6 +182,25 @@ final class Locks {
 
     // -- what a new claim can have
 
+    /** Returns an equal request that keeps no second copy of the name of a lock in use. */
+    LockRequest sharingName(LockRequest request) {
+        Lock lock = byName.get(request.name());
+        return lock == null
+                ? request
+                : new LockRequest(
+                        lock.name(),
+                        request.owner(),
+                        request.maxHoldMillis(),
+                        request.metadata(),
+                        request.mode(),
+                        request.terms());
+    }
+
+    private LockName sharedName(LockName name) {
+        Lock lock = byName.get(name);
+        return lock == null ? name : lock.name();
+    }
+
     /** Returns why the claim can neither hold its locks nor wait for them, or null if it can. */
     @Nullable ErrorCode objectionTo(Claim claim) {
         for (LockName name : claim.names()) {
@@ -346,7 +365,7 @@ final class Locks {
         waiters++;
         footprint.add(Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            footprint.add(queues.joined(name) ? Footprint.ofQueue() : 0);
+            footprint.add(queues.joined(sharedName(name)) ? Footprint.QUEUE_BYTES : 0);
             prefixes.add(name, Quota.Resource.WAITERS, 1);
         }
     }
@@ -356,7 +375,7 @@ final class Locks {
         passes.waitEnded(claim);
         footprint.add(-Footprint.ofWait(claim));
         for (LockName name : claim.names()) {
-            footprint.add(queues.left(name) ? -Footprint.ofQueue() : 0);
+            footprint.add(queues.left(name) ? -Footprint.QUEUE_BYTES : 0);
             prefixes.add(name, Quota.Resource.WAITERS, -1);
         }
     }

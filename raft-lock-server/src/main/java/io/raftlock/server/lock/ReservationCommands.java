@@ -49,7 +49,7 @@ final class ReservationCommands {
                 || takeUp.secret() == 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Claim claim = new Claim(session.id(), takeUp.number(), wanted);
+        Claim claim = new Claim(session.id(), takeUp.number(), locks.sharingName(wanted));
         Owner nobody = new Owner(Claim.NOBODY, takeUp.secret());
         Grant reserved = locks.findHold(wanted.name(), nobody, takeUp.token());
         if (reserved == null || reserved.isExpired(claims.clockMillis())) {

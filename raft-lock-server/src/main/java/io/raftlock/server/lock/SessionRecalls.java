@@ -17,6 +17,8 @@ final class SessionRecalls {
     /** The last ones, the oldest first. */
     private final List<Recall> enforced = new ArrayList<>();
 
+    private Footprint footprint = new Footprint();
+
     /** Returns the recall of a hold that stands, or null. */
     @Nullable Recall of(long number) {
         return open.isEmpty() ? null : open.get(number);
@@ -30,19 +32,34 @@ final class SessionRecalls {
 
     void put(Recall recall) {
         if (!recall.isEnforced()) {
-            open.put(recall.number(), recall);
+            footprint.add(open.put(recall.number(), recall) == null ? Footprint.RECALL_BYTES : 0);
             return;
         }
         enforced.add(recall);
         if (enforced.size() > MAX_TOLD) {
             enforced.remove(0);
+        } else {
+            footprint.add(Footprint.RECALL_BYTES);
         }
     }
 
     void holdEnded(long number) {
-        if (!open.isEmpty()) {
-            open.remove(number);
+        if (!open.isEmpty() && open.remove(number) != null) {
+            footprint.add(-Footprint.RECALL_BYTES);
         }
+    }
+
+    /** Counts the recalls, and all later ones, in the footprint of the whole state. */
+    void countIn(Footprint total) {
+        total.add(footprint.bytes());
+        footprint = total;
+    }
+
+    /** Drops all recalls, when the session ends. */
+    void clear() {
+        footprint.add(-(long) (open.size() + enforced.size()) * Footprint.RECALL_BYTES);
+        open.clear();
+        enforced.clear();
     }
 
     /**

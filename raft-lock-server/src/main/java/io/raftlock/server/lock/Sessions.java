@@ -89,6 +89,8 @@ final class Sessions {
         sorted.put(session.id(), session);
         byUser.computeIfAbsent(session.user(), any -> new LinkedHashSet<>()).add(session);
         footprint.add(Footprint.ofSession(session.metadata()));
+        session.requests().countIn(footprint);
+        session.recalls().countIn(footprint);
         checkpoints += session.hasCheckpoint() ? 1 : 0;
         Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
         Invariant.check(bySecret.put(session.secret(), session) == null, "a secret is used once");
@@ -102,6 +104,8 @@ final class Sessions {
         byUser.computeIfPresent(
                 session.user(), (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
         footprint.add(-Footprint.ofSession(session.metadata()));
+        session.requests().clear();
+        session.recalls().clear();
         clients.add(session.usage().name(), Quota.Resource.SESSIONS, -1);
     }
 

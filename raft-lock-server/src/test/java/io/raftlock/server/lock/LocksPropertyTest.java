@@ -30,7 +30,7 @@ class LocksPropertyTest {
             new Locks(
                     Capacity.STANDARD,
                     new Rules(Snapshot.LIFETIMES_FORMAT),
-                    new ClientUsage(),
+                    new ClientUsage(new Footprint()),
                     new Footprint());
     private final LinkedHashMap<LockName, LockRecord> model = new LinkedHashMap<>();
     private final List<Taken> snapshots = new ArrayList<>();
