@@ -51,6 +51,8 @@ limits:
   outstanding-commands: 16384
   # With less free space on the disk of data-dir, this node hands leadership over.
   low-disk-mib: 256
+  # Heap for locks and sessions; beyond it, new ones are refused. 0 is a share of the heap.
+  state-mib: 0
 
 # A snapshot is taken every interval in which at least so many log entries were applied.
 snapshot:

@@ -111,6 +111,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raftlock_state_bytes{job="locks", instance="n1"}', values: 790x20 810x20}
+      - {series: 'raftlock_state_limit_bytes{job="locks", instance="n1"}', values: 1000x41}
+    alert_rule_test:
+      - {alertname: RaftLockStateNearLimit, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockStateNearLimit
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: The state takes more than 80 % of the limit of n1, so free locks or add heap before new ones are refused.
+
+  - interval: 1m
+    input_series:
       - {series: 'raftlock_snapshots_failed_total{job="locks", instance="n1"}', values: 0x30 1x10}
     alert_rule_test:
       - {alertname: RaftLockSnapshotsFail, eval_time: 20m, exp_alerts: []}

@@ -57,6 +57,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has less than 1 GiB free, so make room before a failed write stops it."
 
+      - alert: RaftLockStateNearLimit
+        expr: raftlock_state_bytes / raftlock_state_limit_bytes > 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state takes more than 80 % of the limit of {{ $labels.instance }}, so free locks or add heap before new ones are refused."
+
       - alert: RaftLockSnapshotsFail
         expr: increase(raftlock_snapshots_failed_total[15m]) > 0
         labels: {severity: warning}

@@ -83,7 +83,7 @@ public final class HostedNode {
 
     private void run() {
         try {
-            running.complete(RaftLockServer.start(config, new Events()));
+            running.complete(RaftLockServer.startEmbedded(config, new Events()));
             begun.complete(null);
         } catch (NodeStartException | RuntimeException | Error failure) {
             running.completeExceptionally(failure);

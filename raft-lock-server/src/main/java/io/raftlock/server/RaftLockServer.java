@@ -45,6 +45,7 @@ public final class RaftLockServer implements AutoCloseable {
     private static final Duration LOG_STOP_LIMIT = Duration.ofSeconds(4);
 
     private final ServerConfig config;
+    private final long stateLimitBytes;
     private final @Nullable NodeTls tls;
     private final ClientListener listener;
     private final TickLoop tickLoop;
@@ -60,8 +61,9 @@ public final class RaftLockServer implements AutoCloseable {
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
 
-    private RaftLockServer(ServerConfig config, FatalHandler fatal) {
+    private RaftLockServer(ServerConfig config, long stateLimitBytes, FatalHandler fatal) {
         this.config = config;
+        this.stateLimitBytes = stateLimitBytes;
         tls = config.tls().map(NodeTls::new).orElse(null);
         listener =
                 new ClientListener(
@@ -80,6 +82,7 @@ public final class RaftLockServer implements AutoCloseable {
                         listener::acceptedConnections,
                         listener::refusedBusy);
         metrics.watch(group.metrics());
+        metrics.showStateLimit(stateLimitBytes);
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
@@ -107,7 +110,23 @@ public final class RaftLockServer implements AutoCloseable {
      */
     public static RaftLockServer start(ServerConfig config, FatalHandler fatal)
             throws NodeStartException {
-        RaftLockServer server = create(config, fatal);
+        return start(config, StateLimit.ofOwnHeap(), fatal);
+    }
+
+    /**
+     * Like {@link #start(ServerConfig, FatalHandler)}, for a node that shares its heap with an
+     * application.
+     */
+    public static RaftLockServer startEmbedded(ServerConfig config, FatalHandler fatal)
+            throws NodeStartException {
+        return start(config, StateLimit.ofSharedHeap(), fatal);
+    }
+
+    private static RaftLockServer start(
+            ServerConfig config, long defaultStateBytes, FatalHandler fatal)
+            throws NodeStartException {
+        RaftLockServer server =
+                create(config, config.limits().stateBytesOr(defaultStateBytes), fatal);
         try {
             server.start();
         } catch (NodeStartException failure) {
@@ -117,10 +136,11 @@ public final class RaftLockServer implements AutoCloseable {
         return server;
     }
 
-    private static RaftLockServer create(ServerConfig config, FatalHandler fatal)
+    private static RaftLockServer create(
+            ServerConfig config, long stateLimitBytes, FatalHandler fatal)
             throws NodeStartException {
         try {
-            return new RaftLockServer(config, fatal);
+            return new RaftLockServer(config, stateLimitBytes, fatal);
         } catch (ConfigException wrong) {
             throw new NodeStartException(String.valueOf(wrong.getMessage()), wrong);
         }
@@ -148,7 +168,8 @@ public final class RaftLockServer implements AutoCloseable {
                         clock,
                         time,
                         sessions,
-                        ticker::keepAlive);
+                        ticker::keepAlive,
+                        stateLimitBytes);
         tickLoop.start(ticker::turn);
         // Before the log, so that a node that waits for the others to bootstrap can answer for its
         // status.

@@ -46,7 +46,15 @@ class NodeEventsTest {
         LeaderTime time = new LeaderTime(System.nanoTime());
         ClusterClock clock = new ClusterClock();
         FrontEnd frontEnd =
-                new FrontEnd(null, null, null, clock, time, new ConnectedSessions(time), null);
+                new FrontEnd(
+                        null,
+                        null,
+                        null,
+                        clock,
+                        time,
+                        new ConnectedSessions(time),
+                        null,
+                        Long.MAX_VALUE);
         try (ServerMetrics metrics = new ServerMetrics(null, () -> 0, () -> 0, () -> 0, () -> 0);
                 LogLines log = new LogLines(NodeEvents.class)) {
             NodeEvents events = new NodeEvents(clock, null, task -> {}, frontEnd, metrics);

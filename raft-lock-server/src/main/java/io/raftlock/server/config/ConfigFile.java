@@ -32,7 +32,8 @@ record ConfigFile(
     record LimitsEntry(
             @Nullable String connections,
             @Nullable String outstandingCommands,
-            @Nullable String lowDiskMib) {}
+            @Nullable String lowDiskMib,
+            @Nullable String stateMib) {}
 
     record TlsEntry(
             @Nullable String certificate,

@@ -55,7 +55,8 @@ public final class ConfigOptions {
                 new LimitsEntry(
                         value("limits.connections"),
                         value("limits.outstanding-commands"),
-                        value("limits.low-disk-mib")),
+                        value("limits.low-disk-mib"),
+                        value("limits.state-mib")),
                 new SnapshotEntry(value("snapshot.interval"), value("snapshot.margin")),
                 tls(),
                 value("insecure"),

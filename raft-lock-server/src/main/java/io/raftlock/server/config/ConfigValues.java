@@ -234,7 +234,12 @@ final class ConfigValues {
                                 "limits.low-disk-mib",
                                 entry.lowDiskMib(),
                                 ConfigValues::number,
-                                defaults.lowDiskMib()));
+                                defaults.lowDiskMib()),
+                        optional(
+                                "limits.state-mib",
+                                entry.stateMib(),
+                                ConfigValues::number,
+                                defaults.stateMib()));
     }
 
     private Snapshots snapshots(@Nullable SnapshotEntry entry) {

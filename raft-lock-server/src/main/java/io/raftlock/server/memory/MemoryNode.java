@@ -1,6 +1,7 @@
 package io.raftlock.server.memory;
 
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.StateLimit;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
@@ -67,7 +68,16 @@ public final class MemoryNode implements AutoCloseable {
         ConnectedSessions sessions = new ConnectedSessions(time);
         ticker = new SessionTicker(log, sessions, clock, time, loop, System.nanoTime());
         MemoryFacts facts = new MemoryFacts(address, log);
-        frontEnd = new FrontEnd(facts, facts, log, clock, time, sessions, ticker::keepAlive);
+        frontEnd =
+                new FrontEnd(
+                        facts,
+                        facts,
+                        log,
+                        clock,
+                        time,
+                        sessions,
+                        ticker::keepAlive,
+                        StateLimit.ofSharedHeap());
         loop.start(now -> Math.min(log.turn(now), ticker.turn(now)));
         restart();
         listener.open(frontEnd);

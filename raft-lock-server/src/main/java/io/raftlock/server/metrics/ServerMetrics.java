@@ -18,6 +18,7 @@ import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.StoredEntry;
 import io.raftlock.server.log.ReplicatedLog;
 
 import org.jspecify.annotations.Nullable;
@@ -117,6 +118,7 @@ public final class ServerMetrics implements AutoCloseable {
                 "Requests refused with BUSY since the start",
                 metrics -> metrics.refusedBusy.getAsLong());
         registerLocks();
+        registerStored();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
@@ -155,6 +157,25 @@ public final class ServerMetrics implements AutoCloseable {
             String help = "Holds taken from living sessions while this node led";
             lostHolds.put(reason, counter("raftlock.holds.lost", help, "reason", reason.name()));
         }
+    }
+
+    private void registerStored() {
+        for (StoredEntry.Kind kind : StoredEntry.Kind.values()) {
+            Gauge.builder("raftlock.stored", () -> log.read(s -> s.inventory().storedCount(kind)))
+                    .description("Latches, resized semaphores and reservations")
+                    .tag("kind", kind.name().toLowerCase(Locale.ROOT))
+                    .register(registry);
+        }
+        state("raftlock.state.bytes", "Estimated heap of the state", log, s -> s.footprintBytes());
+    }
+
+    /** Adds the metric of the heap that the state may take. */
+    public void showStateLimit(long bytes) {
+        gauge(
+                "raftlock.state.limit.bytes",
+                "Heap of the state at which this node, as leader, refuses to add to it",
+                bytes,
+                Long::doubleValue);
     }
 
     /** Adds the metrics of the Raft group. */

@@ -1,11 +1,14 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
@@ -29,6 +32,8 @@ final class AdministrativeRequests {
 
     /** Quotas in one answer: with the longest names they fit into a frame. */
     private static final int MAX_QUOTAS = 50;
+
+    private static final SessionId ANY_SESSION = new SessionId(0);
 
     private final Administration administration;
     private final Permissions permissions;
@@ -61,7 +66,7 @@ final class AdministrativeRequests {
         boolean isUser = request.secret().isEmpty() && from.caller().hasCredentials();
         if (objection == null) {
             serve(from, callId, request, Permissions.BY_SECRET.name());
-        } else if ((isUser || request instanceof Request.ForceRelease) && !log.isLeading()) {
+        } else if ((isUser || !freedBy(request).isEmpty()) && !log.isLeading()) {
             // Only the leader knows for sure what users may do.
             from.send(callId, answers.notLeader());
         } else {
@@ -71,25 +76,44 @@ final class AdministrativeRequests {
     }
 
     private boolean isAllowed(Caller caller, Request request) {
-        return request instanceof Request.ForceRelease force
-                ? freedBy(force).stream()
-                        .allMatch(
-                                name -> permissions.allows(caller, Right.Action.FREE, name.value()))
-                : permissions.allows(caller, Right.Action.ADMINISTER, "");
+        List<LockName> freed = freedBy(request);
+        return freed.isEmpty()
+                ? permissions.allows(caller, Right.Action.ADMINISTER, "")
+                : freed.stream().allMatch(name -> mayFree(caller, name));
     }
 
-    /** Returns the locks that pass on: a set is held as a whole or not at all. */
-    private List<LockName> freedBy(Request.ForceRelease force) {
-        return log.read(state -> state.oldestHold(force.name()))
-                .map(hold -> hold.claim().lock().names())
-                .orElse(List.of(force.name()));
+    private boolean mayFree(Caller caller, LockName name) {
+        return permissions.allows(caller, Right.Action.FREE, name.value());
+    }
+
+    /** Returns the names that the request takes from others; none if it is of another kind. */
+    private List<LockName> freedBy(Request request) {
+        if (request instanceof Request.ForceReleaseOfSession ofSession) {
+            return freedBy(ofSession.release());
+        }
+        if (request instanceof Request.ForceRelease force) {
+            // A set is held as a whole or not at all.
+            return log.read(state -> state.oldestHold(force.name()))
+                    .map(hold -> hold.claim().lock().names())
+                    .orElse(List.of(force.name()));
+        }
+        return request instanceof Request.ForceDelete delete ? delete.names() : List.of();
     }
 
     private String whyNot(Caller caller, Request request) {
+        if (request instanceof Request.ForceReleaseOfSession ofSession) {
+            return whyNot(caller, ofSession.release());
+        }
+        if (request instanceof Request.ForceDelete delete) {
+            return RefusalText.mayNot(
+                    caller.name(),
+                    "delete",
+                    delete.names().stream().filter(name -> !mayFree(caller, name)).toList());
+        }
         if (!(request instanceof Request.ForceRelease force)) {
             return "\"%s\" may not administer the cluster".formatted(caller.name());
         }
-        boolean isForOthers = permissions.allows(caller, Right.Action.FREE, force.name().value());
+        boolean isForOthers = mayFree(caller, force.name());
         return RefusalText.mayNot(
                 caller.name(),
                 isForOthers ? "free the locks that are held together with" : "free",
@@ -111,11 +135,11 @@ final class AdministrativeRequests {
         } else if (request instanceof Request.SetQuota set) {
             propose(call, new Command.SetQuota(set.quota()), text(set.quota()));
         } else if (request instanceof Request.ForceRelease force) {
-            propose(
-                    call,
-                    new Command.ForceRelease(
-                            force.name(), force.token(), force.graceMillis(), force.reason()),
-                    text(force));
+            forceRelease(call, force, ANY_SESSION);
+        } else if (request instanceof Request.ForceReleaseOfSession force) {
+            forceRelease(call, force.release(), force.session());
+        } else if (request instanceof Request.ForceDelete delete) {
+            forceDelete(call, delete);
         } else if (request instanceof Request.EndSession end) {
             endSession(call, end);
         } else if (request instanceof Request.ListUsers list) {
@@ -146,6 +170,44 @@ final class AdministrativeRequests {
         call.answer(response);
     }
 
+    private void forceRelease(Call call, Request.ForceRelease force, SessionId session) {
+        propose(
+                call,
+                new Command.ForceRelease(
+                        force.name(), force.token(), force.graceMillis(), force.reason(), session),
+                text(force, session));
+    }
+
+    private void forceDelete(Call call, Request.ForceDelete delete) {
+        List<LockName> names = delete.names();
+        if (names.isEmpty() || names.size() > ProtocolLimits.MAX_NAMES_PER_DELETE) {
+            call.answer(
+                    new Response.Refused(
+                            ErrorCode.MALFORMED,
+                            "a request deletes from 1 to %d names"
+                                    .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
+        } else if (canPropose(call, new Command.ForceDelete(names.get(0)))) {
+            ForcedDelete.propose(log, names, result -> deleted(call, result, delete.reason()));
+        }
+    }
+
+    private void deleted(Call call, ForcedDelete.Result result, String reason) {
+        if (!result.deleted().isEmpty()) {
+            audit(call, "deleted " + RefusalText.quoted(result.deleted()) + because(reason));
+        }
+        if (!result.unknown().isEmpty()) {
+            audit(
+                    call,
+                    "may have deleted " + RefusalText.quoted(result.unknown()) + because(reason));
+        }
+        Verdict failure = result.failure();
+        if (failure == null) {
+            call.answer(new Response.Deleted(result.deleted().size()));
+        } else {
+            answers.answer(call.from(), call.id(), 0, failure);
+        }
+    }
+
     private void endSession(Call call, Request.EndSession end) {
         Optional<Command> closing = log.read(state -> state.closing(end.session()));
         if (closing.isPresent()) {
@@ -164,10 +226,17 @@ final class AdministrativeRequests {
         }
     }
 
-    private void propose(Call call, Command command, String act) {
+    /** Whether the command can be proposed; if not, it says why. */
+    private boolean canPropose(Call call, Command command) {
         Response objection = log.isLeading() ? format.objectionTo(command) : answers.notLeader();
         if (objection != null) {
             call.answer(objection);
+        }
+        return objection == null;
+    }
+
+    private void propose(Call call, Command command, String act) {
+        if (!canPropose(call, command)) {
             return;
         }
         log.propose(
@@ -211,11 +280,12 @@ final class AdministrativeRequests {
                         .toList());
     }
 
-    private static String text(Request.ForceRelease force) {
-        return "freed \"%s\" by force (%s, grace %d ms)%s"
+    private static String text(Request.ForceRelease force, SessionId session) {
+        return "freed \"%s\" by force (%s%s, grace %d ms)%s"
                 .formatted(
                         force.name(),
                         force.token() == 0 ? "all holds" : "token " + force.token(),
+                        session.equals(ANY_SESSION) ? "" : " of session " + session,
                         force.graceMillis(),
                         because(force.reason()));
     }

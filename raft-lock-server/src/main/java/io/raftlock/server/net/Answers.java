@@ -125,12 +125,7 @@ final class Answers {
             case QUEUED -> new Response.Queued(((Outcome.Queued) outcome).position());
             case CANCELLED -> new Response.Cancelled();
             case RELEASED -> new Response.Released();
-            case REFUSED -> {
-                Outcome.Refused refused = (Outcome.Refused) outcome;
-                yield refused.detail().isEmpty()
-                        ? refused(refused.code())
-                        : new Response.Refused(refused.code(), refused.detail());
-            }
+            case REFUSED -> refused((Outcome.Refused) outcome);
             case COUNTED -> new Response.Counted(((Outcome.Counted) outcome).remaining());
             case DONE -> new Response.Done();
             case OVERTAKEN ->
@@ -160,7 +155,13 @@ final class Answers {
                 : refused(ErrorCode.SESSION_EXPIRED);
     }
 
-    static Response refused(ErrorCode code) {
+    static Response.Refused refused(Outcome.Refused refused) {
+        return refused.detail().isEmpty()
+                ? refused(refused.code())
+                : new Response.Refused(refused.code(), refused.detail());
+    }
+
+    static Response.Refused refused(ErrorCode code) {
         return new Response.Refused(code, RefusalText.of(code));
     }
 }

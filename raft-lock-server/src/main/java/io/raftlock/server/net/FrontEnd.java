@@ -16,6 +16,9 @@ public final class FrontEnd {
     private final Answers answers;
     private final RequestRouter router;
 
+    /**
+     * @param stateLimitBytes heap for the state, beyond which requests that add to it are refused
+     */
     public FrontEnd(
             NodeFacts facts,
             Administration administration,
@@ -23,12 +26,21 @@ public final class FrontEnd {
             ClusterClock clock,
             LeaderTime time,
             ConnectedSessions sessions,
-            KeepAlives keepAlives) {
+            KeepAlives keepAlives,
+            long stateLimitBytes) {
         this.sessions = sessions;
         this.time = time;
         answers = new Answers(facts, log, clock, flushes);
         router =
-                new RequestRouter(facts, administration, log, clock, sessions, keepAlives, answers);
+                new RequestRouter(
+                        facts,
+                        administration,
+                        log,
+                        clock,
+                        sessions,
+                        keepAlives,
+                        answers,
+                        new MemoryGuard(log, stateLimitBytes));
     }
 
     ClientConnection connection(Runnable refusedBusy, Runnable identified) {
@@ -41,7 +53,7 @@ public final class FrontEnd {
             case SESSION_STARTED -> {}
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
             case WAITER_GRANTED -> waiterGranted((Notice.WaiterGranted) notice);
-            case WAITER_REFUSED -> {}
+            case WAITER_REFUSED -> waiterRefused((Notice.WaiterRefused) notice);
             case HOLD_ENDED -> holdEnded((Notice.HoldEnded) notice);
             case HOLD_RECALLED -> holdRecalled((Notice.HoldRecalled) notice);
         }
@@ -60,6 +72,10 @@ public final class FrontEnd {
     /** Tells the client that an acquire of its session no longer waits. */
     private void waiterGranted(Notice.WaiterGranted granted) {
         sessions.push(granted.session(), router.locks().granted(granted), flushes);
+    }
+
+    private void waiterRefused(Notice.WaiterRefused refused) {
+        sessions.push(refused.session(), router.locks().refused(refused), flushes);
     }
 
     /** Tells the client that a hold of its session has ended. */

@@ -92,6 +92,9 @@ final class Inspections {
         if (request instanceof Request.ListSessions list) {
             return listing.sessions(list, sessions::silentMillis);
         }
+        if (request instanceof Request.ListStored list) {
+            return listing.stored(list);
+        }
         if (request instanceof Request.DescribeWaits waits) {
             return listing.waits(waits);
         }

@@ -55,6 +55,17 @@ record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer read
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
+    Response stored(Request.ListStored request) {
+        StoredScan scan = new StoredScan(request.most());
+        String cursor =
+                scan.run(
+                        user,
+                        request.prefix(),
+                        request.cursor(),
+                        after -> read(inventory -> inventory.stored(after, scan::offer)));
+        return new Response.Stored(clockMillis, scan.entries(), cursor);
+    }
+
     private Predicate<LockName> visible(String prefix) {
         return name ->
                 name.value().startsWith(prefix) && user.may(Right.Action.INSPECT, name.value());

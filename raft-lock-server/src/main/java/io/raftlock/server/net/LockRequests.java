@@ -30,6 +30,7 @@ final class LockRequests {
     private final CommonFormat format;
     private final Permissions permissions;
     private final ClientQuotas quotas;
+    private final MemoryGuard memory;
     private final DeferredTries tries;
     private final Answers answers;
     private final AcquireTimes times = new AcquireTimes();
@@ -42,12 +43,14 @@ final class LockRequests {
             CommonFormat format,
             Permissions permissions,
             ClientQuotas quotas,
+            MemoryGuard memory,
             ConnectedSessions sessions,
             Answers answers) {
         this.log = log;
         this.format = format;
         this.permissions = permissions;
         this.quotas = quotas;
+        this.memory = memory;
         this.answers = answers;
         tries = new DeferredTries(log, sessions);
     }
@@ -62,6 +65,7 @@ final class LockRequests {
                 log.read(
                         state -> {
                             quotas.use(state.quotas().table());
+                            memory.observe(state);
                             tries.check(state);
                             return state.cachedCount() > 0;
                         });
@@ -83,7 +87,7 @@ final class LockRequests {
         } else if (command instanceof Command.Acquire acquire) {
             acquire(from, callId, acquire);
         } else {
-            log.offer(command, verdict -> answer(from, callId, command, verdict));
+            memory.offer(command, verdict -> answer(from, callId, command, verdict));
         }
     }
 
@@ -119,9 +123,9 @@ final class LockRequests {
                 };
         // As another kind of lock, it cannot queue behind a cached mutex either.
         if (isAnyCached && !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX))) {
-            tries.submit(from, acquire, () -> log.offer(acquire, answer));
+            tries.submit(from, acquire, () -> memory.offer(acquire, answer));
         } else {
-            log.offer(acquire, answer);
+            memory.offer(acquire, answer);
         }
     }
 
@@ -132,7 +136,13 @@ final class LockRequests {
                 && command instanceof Command.CancelAcquire cancel) {
             times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
         }
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
+        if (MemoryGuard.isRefusal(command, verdict)) {
+            answers.add(
+                    to,
+                    callId,
+                    new Response.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL));
+        } else if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.DENIED) {
             to.send(callId, permissions.denied(to.caller(), command));
         } else if (outcome instanceof Outcome.Granted granted && wantsTokens(command)) {
             SpareTokens spare =
@@ -169,6 +179,12 @@ final class LockRequests {
                                         ? Optional.of(holding.hold())
                                         : Optional.empty());
         return answers.granted(granted.number(), granted.token(), granted.deadlineMillis(), spare);
+    }
+
+    /** Returns the push for a waiter that will not get its lock. */
+    Response refused(Notice.WaiterRefused refused) {
+        times.waitEnded(refused.session(), refused.number(), false);
+        return new Response.WaitRefused(refused.number(), Answers.refused(refused.why()));
     }
 
     /** Outcomes do not have them, as they are handed out when the entry ends. */

@@ -63,6 +63,33 @@ final class Numbered {
                     down.count(),
                     down.by());
         }
+        if (request instanceof Request.CountDownWithLifetime down) {
+            return new Command.CountDown(
+                    down.session(),
+                    down.number(),
+                    down.answeredUpTo(),
+                    down.name(),
+                    down.count(),
+                    down.by(),
+                    down.lifetimeMillis());
+        }
+        if (request instanceof Request.ResizeWithLifetime resize) {
+            return new Command.ResizeSemaphore(
+                    resize.session(),
+                    resize.number(),
+                    resize.answeredUpTo(),
+                    resize.name(),
+                    resize.permits(),
+                    resize.lifetimeMillis());
+        }
+        if (request instanceof Request.Delete delete) {
+            return new Command.Delete(
+                    delete.session(),
+                    delete.number(),
+                    delete.answeredUpTo(),
+                    delete.name(),
+                    delete.of());
+        }
         if (request instanceof Request.RenewTokens renew) {
             return new Command.RenewTokens(
                     renew.session(),

@@ -5,6 +5,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.LockSummary;
 import io.raftlock.protocol.SessionSummary;
+import io.raftlock.protocol.StoredSummary;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,16 @@ final class Page<T> {
 
     static Page<SessionSummary> ofSessions(int most) {
         return new Page<>(most, MAX_BYTES, session -> size(session.client(), session.user()));
+    }
+
+    static Page<StoredSummary> ofStored(int most) {
+        return new Page<>(
+                most,
+                MAX_BYTES,
+                entry ->
+                        FIXED_BYTES
+                                + ByteBufUtil.utf8Bytes(entry.name().value())
+                                + ByteBufUtil.utf8Bytes(entry.client()));
     }
 
     /** Returns the first of a lock's holders or waiters. Both fit into one answer. */

@@ -18,6 +18,9 @@ final class RefusalText {
     static final String FORMAT_UNKNOWN =
             "the leader does not know yet whether all nodes know this request; retry a little later";
 
+    static final String MEMORY_FULL =
+            "the cluster has reached its memory limit: release or delete locks, or give its nodes more heap";
+
     private RefusalText() {}
 
     /** Explains why no session is opened for that long after a restore. */
@@ -28,14 +31,7 @@ final class RefusalText {
 
     /** Says what a user may not do, short enough for an answer. */
     static String mayNot(String user, String action, List<LockName> locks) {
-        String text =
-                "\"%s\" may not %s %s"
-                        .formatted(
-                                user,
-                                action,
-                                String.join(
-                                        ", ",
-                                        locks.stream().map(lock -> "\"" + lock + "\"").toList()));
+        String text = "\"%s\" may not %s %s".formatted(user, action, quoted(locks));
         return ByteBufUtil.utf8Bytes(text) <= ProtocolLimits.MAX_METADATA_BYTES
                 ? text
                 : text.substring(
@@ -43,6 +39,10 @@ final class RefusalText {
                                 text.offsetByCodePoints(
                                         0, ProtocolLimits.MAX_METADATA_BYTES / 4 - 1))
                         + "…";
+    }
+
+    static String quoted(List<LockName> locks) {
+        return String.join(", ", locks.stream().map(lock -> "\"" + lock + "\"").toList());
     }
 
     static String of(ErrorCode code) {

@@ -38,6 +38,7 @@ public final class RequestRouter {
     private final Permissions permissions;
     private final AdministrativeRequests administrative;
     private final ClientQuotas quotas = new ClientQuotas();
+    private final MemoryGuard memory;
     private final LockRequests locks;
     private final Inspections inspections;
 
@@ -50,7 +51,9 @@ public final class RequestRouter {
             ClusterClock clock,
             ConnectedSessions sessions,
             KeepAlives keepAlives,
-            Answers answers) {
+            Answers answers,
+            MemoryGuard memory) {
+        this.memory = memory;
         this.facts = facts;
         this.administration = administration;
         this.log = log;
@@ -63,7 +66,7 @@ public final class RequestRouter {
         administrative =
                 new AdministrativeRequests(
                         administration, permissions, log, format, quotas, answers);
-        locks = new LockRequests(log, format, permissions, quotas, sessions, answers);
+        locks = new LockRequests(log, format, permissions, quotas, memory, sessions, answers);
         inspections = new Inspections(log, clock, sessions, permissions, administration, answers);
     }
 
@@ -151,6 +154,8 @@ public final class RequestRouter {
                     CHANGE_USER,
                     LIST_USERS,
                     FORCE_RELEASE,
+                    FORCE_RELEASE_OF_SESSION,
+                    FORCE_DELETE,
                     END_SESSION,
                     TRANSFER_LEADERSHIP,
                     SET_QUOTA,
@@ -169,28 +174,22 @@ public final class RequestRouter {
                     DETACH_HOLD,
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
+                    RESIZE_WITH_LIFETIME,
                     COUNT_DOWN,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    DELETE,
                     RENEW_TOKENS -> {
                 Request.Numbered numbered = (Request.Numbered) request;
                 if (leads(from, callId) && isAllowed(from, callId, numbered.session())) {
                     locks.handle(from, callId, numbered);
                 }
             }
-            case COUNT_DOWN_WITH_LIFETIME,
-                    RESIZE_WITH_LIFETIME,
-                    DELETE,
-                    LIST_STORED,
-                    FORCE_DELETE,
-                    FORCE_RELEASE_OF_SESSION ->
-                    from.send(
-                            callId,
-                            new Response.Refused(
-                                    ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD));
             case DESCRIBE,
                     DESCRIBE_LOCK,
                     INSPECT_LOCK,
                     LIST_LOCKS,
                     LIST_SESSIONS,
+                    LIST_STORED,
                     DESCRIBE_WAITS,
                     DESCRIBE_CALLER -> {
                 if (leads(from, callId)) {
@@ -263,7 +262,8 @@ public final class RequestRouter {
         Command open =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        log.propose(open, verdict -> answerOpened(from, callId, verdict));
+        memory.offer(open, verdict -> answerOpened(from, callId, verdict));
+        log.appendOffered();
     }
 
     private void answerOpened(ClientConnection from, long callId, Verdict verdict) {

@@ -57,7 +57,7 @@ class ConfigLoaderTest {
         assertThat(config.self().raft()).hasToString("127.0.0.1:7101");
         assertThat(config.session().min()).isEqualTo(Duration.ofMillis(500));
         assertThat(config.session().max()).isEqualTo(Duration.ofHours(1));
-        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(100, 1000, 64));
+        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(100, 1000, 64, 0));
         assertThat(config.snapshot())
                 .isEqualTo(new ServerConfig.Snapshots(Duration.ofSeconds(2), 50));
         assertThat(config.warnings()).isEmpty();

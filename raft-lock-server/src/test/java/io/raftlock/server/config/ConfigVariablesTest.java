@@ -57,7 +57,7 @@ class ConfigVariablesTest {
                 api-address: a:4
                 api-hosts: [a.example, b]
                 admin-secret: long-enough
-                limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7}
+                limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7, state-mib: 4}
                 snapshot: {interval: 8s, margin: 9}
                 tls: {certificate: /c, key: /k, authority: /a, mode: optional}
                 insecure: true
@@ -69,6 +69,7 @@ class ConfigVariablesTest {
                 CLUSTER=locks RAFT_ADDRESS=0.0.0.0:1 CLIENT_ADDRESS=0.0.0.0:2 ADMIN_ADDRESS=a:3
                 API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
+                LIMITS_STATE_MIB=4
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG API_HOSTS=A.example,b
                 """);

@@ -1,5 +1,7 @@
 package io.raftlock.server.net;
 
+import static io.raftlock.server.net.FakeAdministration.ADMIN_SECRET;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.AcquireTerms;
@@ -32,11 +34,9 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** What callers are told by a cluster that has users. */
 class AccessControlTest {
-    private static final String ADMIN_SECRET = "only for tests";
     private static final Login OPS = new Login("ops", "of ops");
     private static final Login BILLING = new Login("billing", "of billing");
     private static final LockName ORDERS = new LockName("orders/42");
@@ -46,28 +46,15 @@ class AccessControlTest {
     private final FrontEnd frontEnd =
             new FrontEnd(
                     new FakeFacts(),
-                    new Operators(),
+                    new FakeAdministration(),
                     log,
                     new ClusterClock(),
                     time,
                     new ConnectedSessions(time),
-                    (session, reply) -> reply.alive());
+                    (session, reply) -> reply.alive(),
+                    Long.MAX_VALUE);
 
     private long secrets;
-
-    private static final class Operators implements Administration {
-        @Override
-        public Response.@Nullable Refused objectionTo(String adminSecret) {
-            return adminSecret.equals(ADMIN_SECRET)
-                    ? null
-                    : new Response.Refused(ErrorCode.DENIED, "not the admin-secret");
-        }
-
-        @Override
-        public void handle(Request request, Consumer<Response> answer) {
-            answer.accept(new Response.ChangeAccepted(1));
-        }
-    }
 
     @BeforeEach
     void addUsers() {

@@ -44,7 +44,8 @@ class FrontEndTest {
                     new ClusterClock(),
                     new LeaderTime(System.nanoTime()),
                     sessions,
-                    (session, reply) -> keepAlives.add(reply));
+                    (session, reply) -> keepAlives.add(reply),
+                    Long.MAX_VALUE);
 
     @BeforeEach
     void passNoticesOn() {

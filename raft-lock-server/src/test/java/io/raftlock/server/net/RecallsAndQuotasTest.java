@@ -47,7 +47,8 @@ class RecallsAndQuotasTest {
                     new ClusterClock(),
                     time,
                     new ConnectedSessions(time),
-                    (session, reply) -> reply.alive());
+                    (session, reply) -> reply.alive(),
+                    Long.MAX_VALUE);
     private long numbers;
 
     private record Party(TestClient line, SessionId session, SessionSecret secret) {

@@ -50,7 +50,8 @@ class ReplicatedFactsTest {
                         clock,
                         time,
                         new ConnectedSessions(time),
-                        (session, reply) -> keepAlives.accept(reply)));
+                        (session, reply) -> keepAlives.accept(reply),
+                        Long.MAX_VALUE));
     }
 
     private static MemberRecord member(int number) {

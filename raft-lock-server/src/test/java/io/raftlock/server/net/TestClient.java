@@ -38,7 +38,8 @@ final class TestClient {
                 new ClusterClock(),
                 time,
                 new ConnectedSessions(time),
-                (session, reply) -> reply.unconfirmed());
+                (session, reply) -> reply.unconfirmed(),
+                Long.MAX_VALUE);
     }
 
     TestClient(FrontEnd frontEnd) {

@@ -1,0 +1,29 @@
+package io.raftlock.server;
+
+/** How much of the heap the replicated state may take, unless the configuration says it. */
+public final class StateLimit {
+    /** What a node needs with an empty state. */
+    private static final long BASE_BYTES = 16L << 20;
+
+    private static final long LEAST_BYTES = 1L << 20;
+
+    private StateLimit() {}
+
+    /**
+     * Returns the limit of a node that has the heap to itself. While a snapshot is written or
+     * loaded, the heap holds the state up to twice; the rest is for connections, the log and the
+     * collector.
+     */
+    public static long ofOwnHeap() {
+        return percentOf(Runtime.getRuntime().maxMemory(), 40);
+    }
+
+    /** Returns the limit of a node that runs inside an application. */
+    public static long ofSharedHeap() {
+        return percentOf(Runtime.getRuntime().maxMemory(), 10);
+    }
+
+    private static long percentOf(long heapBytes, int percent) {
+        return Math.max(LEAST_BYTES, (heapBytes - BASE_BYTES) / 100 * percent);
+    }
+}

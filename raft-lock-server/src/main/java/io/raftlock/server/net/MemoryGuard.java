@@ -1,0 +1,172 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.log.Verdict;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/**
+ * Keeps commands that would add to the state out of the log once the state has reached its memory
+ * limit. Only the leader decides, so the limit is no part of the replicated state. For use by any
+ * thread.
+ *
+ * <p>A refusal promises that the request has no effect, but another attempt under its number may be
+ * in the log, or still on the network. So the refused command is replaced by a cancel of nothing
+ * under the same number. The first attempt to be applied decides, and all others get its answer.
+ */
+final class MemoryGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long NO_ACQUIRE = 0;
+
+    /** More than a session, or one name of a request, takes without its texts. */
+    private static final long FIXED_BYTES = 1_024;
+
+    private final ReplicatedLog log;
+    private final long limitBytes;
+
+    /** What all commands that were admitted since the start could add. */
+    private final AtomicLong admittedBytes = new AtomicLong();
+
+    /** The part of {@link #admittedBytes} whose commands have their verdicts. */
+    private final LongAdder settledBytes = new LongAdder();
+
+    /**
+     * The last footprint seen, less the bytes that were settled then. With {@link #admittedBytes}
+     * it bounds the state and all that is in flight, without a read of the state.
+     */
+    private volatile long baseBytes;
+
+    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+
+    MemoryGuard(ReplicatedLog log, long limitBytes) {
+        this.log = log;
+        this.limitBytes = limitBytes;
+    }
+
+    /** To be called during a read of the state, whenever it has changed. */
+    void observe(LockStateMachine state) {
+        baseBytes = state.footprintBytes() - settledBytes.sum();
+    }
+
+    /**
+     * Like {@link ReplicatedLog#offer}, but the verdict may come at once, on this thread. For a
+     * numbered command, see {@link #isRefusal}.
+     */
+    void offer(Command command, Consumer<Verdict> verdict) {
+        long bytes = mostBytesAdded(command);
+        if (bytes == 0) {
+            log.offer(command, verdict);
+            return;
+        }
+        switch (hasRoom() ? Decision.ADMIT : log.read(state -> decide(state, command))) {
+            case ADMIT -> admit(command, bytes, verdict);
+            case DELAY -> verdict.accept(new Verdict.Busy());
+            case REFUSE -> refuse(command, verdict);
+        }
+    }
+
+    /** Whether this or an earlier leader has refused the command's number for lack of memory. */
+    static boolean isRefusal(Command.Numbered command, Verdict verdict) {
+        return verdict instanceof Verdict.Done done
+                && done.outcome() instanceof Outcome.Cancelled
+                && !(command instanceof Command.CancelAcquire);
+    }
+
+    private enum Decision {
+        ADMIT,
+        /** The commands in flight may fill the state, or may not. */
+        DELAY,
+        REFUSE
+    }
+
+    private boolean hasRoom() {
+        return baseBytes + admittedBytes.get() < limitBytes;
+    }
+
+    private Decision decide(LockStateMachine state, Command command) {
+        observe(state);
+        if (hasRoom() || !state.addsState(command)) {
+            return Decision.ADMIT;
+        }
+        return state.footprintBytes() < limitBytes ? Decision.DELAY : Decision.REFUSE;
+    }
+
+    private void admit(Command command, long bytes, Consumer<Verdict> verdict) {
+        admittedBytes.addAndGet(bytes);
+        log.offer(
+                command,
+                settled -> {
+                    settledBytes.add(bytes);
+                    verdict.accept(settled);
+                });
+    }
+
+    private void refuse(Command command, Consumer<Verdict> verdict) {
+        warn();
+        if (command instanceof Command.Numbered request) {
+            log.offer(
+                    new Command.CancelAcquire(
+                            request.session(),
+                            request.number(),
+                            request.answeredUpTo(),
+                            NO_ACQUIRE),
+                    verdict);
+        } else {
+            // A session that another attempt opens holds nothing, and expires.
+            verdict.accept(
+                    new Verdict.Done(
+                            new Outcome.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)));
+        }
+    }
+
+    private void warn() {
+        long now = System.nanoTime();
+        long due = nextWarningNanos.get();
+        if (now - due >= 0 && nextWarningNanos.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "The state has reached its limit of {} MiB, so new sessions and locks are refused: see \"raft-lock locks\" and \"raft-lock stored\", or give the nodes more heap",
+                    limitBytes >> 20);
+        }
+    }
+
+    /** Returns 0 for a command that always passes. */
+    private static long mostBytesAdded(Command command) {
+        if (command instanceof Command.Acquire acquire) {
+            long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
+            for (LockName other : acquire.lock().terms().others()) {
+                bytes += bytes(other);
+            }
+            return bytes;
+        }
+        if (command instanceof Command.CountDown down) {
+            return bytes(down.name());
+        }
+        if (command instanceof Command.ResizeSemaphore resize) {
+            return bytes(resize.name());
+        }
+        if (command instanceof Command.OpenSession open) {
+            return FIXED_BYTES + bytes(open.metadata().name()) + bytes(open.metadata().host());
+        }
+        return 0;
+    }
+
+    private static long bytes(LockName name) {
+        return FIXED_BYTES + bytes(name.value());
+    }
+
+    private static long bytes(String text) {
+        return (long) Character.BYTES * text.length();
+    }
+}

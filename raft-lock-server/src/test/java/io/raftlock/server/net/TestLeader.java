@@ -1,0 +1,98 @@
+package io.raftlock.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.session.ClusterClock;
+import io.raftlock.server.session.LeaderTime;
+
+import org.jspecify.annotations.Nullable;
+
+/** The front end of a leader over a {@link FakeLog}, and clients with sessions at it. */
+final class TestLeader {
+    final FakeLog log = new FakeLog();
+    private final FrontEnd frontEnd;
+    private long secrets;
+
+    /** A connection with a session. */
+    record Client(TestClient line, SessionId session, SessionSecret secret) {
+        Response ask(Request request) {
+            return line.ask(request);
+        }
+
+        Request.Acquire acquiring(long number, String name, LockMode mode) {
+            return new Request.Acquire(
+                    session,
+                    number,
+                    0,
+                    true,
+                    new LockRequest(new LockName(name), number, 0, "", mode));
+        }
+
+        Response acquire(long number, String name, LockMode mode) {
+            return ask(acquiring(number, name, mode));
+        }
+
+        /** Counts a latch of 3 down by 1. */
+        Response countDown(long number, String name) {
+            return ask(new Request.CountDown(session, number, 0, new LockName(name), 3, 1));
+        }
+
+        Response resize(long number, String name, int permits) {
+            return ask(
+                    new Request.ResizeSemaphore(session, number, 0, new LockName(name), permits));
+        }
+    }
+
+    TestLeader(int format, long stateLimitBytes) {
+        LeaderTime time = new LeaderTime(System.nanoTime());
+        frontEnd =
+                new FrontEnd(
+                        new FakeFacts(),
+                        new FakeAdministration(),
+                        log,
+                        new ClusterClock(),
+                        time,
+                        new ConnectedSessions(time),
+                        (session, reply) -> reply.alive(),
+                        stateLimitBytes);
+        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
+        log.apply(new Command.RaiseFormat(format));
+    }
+
+    TestClient connect(int version, @Nullable Login login) {
+        TestClient line = new TestClient(frontEnd);
+        assertThat(line.ask(new Request.Hello(1, version, login)))
+                .isInstanceOf(Response.Welcome.class);
+        return line;
+    }
+
+    Request.OpenSession opening() {
+        return new Request.OpenSession(
+                new SessionSecret(1, ++secrets), 10_000, new ClientMetadata("c", "host", 0));
+    }
+
+    Client open(int version) {
+        return open(connect(version, null));
+    }
+
+    Client open(TestClient line) {
+        Request.OpenSession opening = opening();
+        return new Client(
+                line, ((Response.SessionOpened) line.ask(opening)).session(), opening.secret());
+    }
+
+    static ErrorCode code(Response response) {
+        return ((Response.Refused) response).code();
+    }
+}
