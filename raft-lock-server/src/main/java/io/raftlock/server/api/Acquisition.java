@@ -7,6 +7,8 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -24,6 +26,10 @@ final class Acquisition {
     private static final long MIN_POLL_MILLIS = 100;
     private static final long MAX_POLL_MILLIS = 1_000;
 
+    /** The reasons for ending a wait that tell a caller more than that it was not granted. */
+    private static final List<ErrorCode> WAIT_REFUSALS =
+            List.of(ErrorCode.TOO_MANY_PERMITS, ErrorCode.DENIED, ErrorCode.DEADLOCK);
+
     private final Gateway gateway;
     private final Call call;
     private final SessionKey session;
@@ -32,6 +38,9 @@ final class Acquisition {
 
     /** Completes when the wait is over: with true if the lock was granted. */
     private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
+
+    /** Why the cluster has ended the wait, if it has and says why. */
+    private @Nullable ApiError refusal;
 
     Acquisition(
             Gateway gateway,
@@ -50,8 +59,7 @@ final class Acquisition {
         gateway.watch(session, this::pushed, waited);
         Future<?> limit = gateway.schedule(() -> waited.complete(false), waitMillis);
         call.abandoned().thenRun(() -> waited.complete(false));
-        return ask(new Request.Acquire(
-                        session.id(), number.value(), number.answeredUpTo(), waitMillis > 0, lock))
+        return acquire(waitMillis > 0)
                 .exceptionally(
                         failure -> {
                             ApiError error = ApiError.of(failure);
@@ -63,6 +71,12 @@ final class Acquisition {
                             limit.cancel(false);
                             waited.complete(false);
                         });
+    }
+
+    private CompletableFuture<Response> acquire(boolean queue) {
+        return ask(
+                new Request.Acquire(
+                        session.id(), number.value(), number.answeredUpTo(), queue, lock));
     }
 
     private CompletableFuture<ObjectNode> conclude(Response first) {
@@ -85,9 +99,32 @@ final class Acquisition {
         if (push instanceof Response.Granted granted
                 && granted.grant().number() == number.value()) {
             waited.complete(true);
+        } else if (push instanceof Response.WaitRefused refused
+                && refused.number() == number.value()) {
+            refused(ApiError.of(refused.why()));
         } else if (push instanceof Response.SessionEnded) {
             waited.complete(false);
         }
+    }
+
+    /** A repeated acquire is answered with what has become of it, so it tells why it is gone. */
+    private void askWhyGone() {
+        acquire(true)
+                .whenComplete(
+                        (answer, failure) -> {
+                            if (failure == null) {
+                                waited.complete(false);
+                            } else {
+                                refused(ApiError.of(failure));
+                            }
+                        });
+    }
+
+    private void refused(ApiError why) {
+        if (WAIT_REFUSALS.stream().anyMatch(why::is)) {
+            refusal = why;
+        }
+        waited.complete(false);
     }
 
     /**
@@ -111,7 +148,7 @@ final class Acquisition {
                             } else if (!alive.grants().isEmpty()) {
                                 waited.complete(true);
                             } else if (alive.gone().contains(number.value())) {
-                                waited.complete(false);
+                                askWhyGone();
                             } else {
                                 pollLater();
                             }
@@ -137,7 +174,7 @@ final class Acquisition {
 
     private ObjectNode outcome(Response.KeptAlive alive) {
         if (alive.gone().contains(number.value())) {
-            throw notHeld();
+            throw refusal == null ? notHeld() : refusal;
         }
         return alive.grants().stream()
                 .findFirst()

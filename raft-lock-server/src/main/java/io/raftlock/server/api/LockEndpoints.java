@@ -95,7 +95,8 @@ final class LockEndpoints {
         String mode = modeName(fields);
         if (mode.equals("semaphore")) {
             int limit = (int) fields.number("limit", 1, LockMode.MAX_PERMITS);
-            return LockMode.semaphore((int) fields.number("permits", 1, limit, 1), limit);
+            return LockMode.semaphore(
+                    (int) fields.number("permits", 1, LockMode.MAX_PERMITS, 1), limit);
         }
         if (fields.has("permits") || fields.has("limit")) {
             throw Fields.wrong("mode", "semaphore if permits or a limit are given");

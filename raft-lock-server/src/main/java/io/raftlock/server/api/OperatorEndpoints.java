@@ -48,6 +48,7 @@ final class OperatorEndpoints {
                         this::forceRelease,
                         "name",
                         "token",
+                        "sessionId",
                         "graceMillis",
                         "reason"),
                 Endpoint.post("/v1/end-session", this::endSession, "id", "reason"));
@@ -131,10 +132,14 @@ final class OperatorEndpoints {
         long token = call.fields().token();
         long graceMillis = call.fields().number("graceMillis", 0, MAX_GRACE_MILLIS, 0);
         String reason = call.fields().text("reason", "");
-        return ask(
-                        call,
-                        secret ->
-                                new Request.ForceRelease(secret, name, token, graceMillis, reason))
+        Request.ForceRelease release =
+                new Request.ForceRelease(
+                        call.caller().adminSecret(), name, token, graceMillis, reason);
+        Request request =
+                call.fields().has("sessionId")
+                        ? new Request.ForceReleaseOfSession(release, sessionId(call, "sessionId"))
+                        : release;
+        return gateway.ask(call.caller(), request)
                 .thenApply(
                         done ->
                                 audited(
@@ -144,14 +149,18 @@ final class OperatorEndpoints {
     }
 
     private CompletableFuture<ObjectNode> endSession(Call call) {
-        String digits =
-                call.fields()
-                        .matching(
-                                "id", SESSION_ID, "the id of a session, as /v1/sessions lists it");
-        SessionId id = new SessionId(HexFormat.fromHexDigitsToLong(digits));
+        SessionId id = sessionId(call, "id");
         String reason = call.fields().text("reason", "");
         return ask(call, secret -> new Request.EndSession(secret, id, reason))
                 .thenApply(done -> audited(call, "the end of session " + id));
+    }
+
+    private static SessionId sessionId(Call call, String field) {
+        String digits =
+                call.fields()
+                        .matching(
+                                field, SESSION_ID, "the id of a session, as /v1/sessions lists it");
+        return new SessionId(HexFormat.fromHexDigitsToLong(digits));
     }
 
     /** If another node leads, its audit line has the address of this one and not the caller's. */

@@ -60,7 +60,9 @@ paths:
     post:
       operationId: acquire
       summary: Acquire a lock
-      description: When the wait is over or the caller hangs up, the acquire leaves the queue (NOT_AVAILABLE).
+      description: >-
+        When the wait is over or the caller hangs up, the acquire leaves the queue (NOT_AVAILABLE). An acquire of more
+        permits than its semaphore has is refused with TOO_MANY_PERMITS, also if a resize causes that during the wait.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Acquire"}}}
@@ -328,8 +330,8 @@ components:
           description: "After which the hold ends in any case; 0 for no limit"
         metadata: {$ref: "#/components/schemas/Text", description: "Shown with the holder"}
         mode: {$ref: "#/components/schemas/Mode"}
-        permits: {type: integer, minimum: 1, maximum: 1000000, description: "Wanted of a semaphore"}
-        limit: {type: integer, minimum: 1, maximum: 1000000, description: "Permits that the semaphore has"}
+        permits: {type: integer, minimum: 1, maximum: 1000000, description: "Wanted of a semaphore; above limit only if it was resized"}
+        limit: {type: integer, minimum: 1, maximum: 1000000, description: "Permits that the semaphore has, unless it was resized"}
     Cancel:
       type: object
       required: [session, requestId, acquireId, name]
@@ -364,6 +366,7 @@ components:
       properties:
         name: {$ref: "#/components/schemas/Name"}
         token: {$ref: "#/components/schemas/Token", description: "Of the hold, so that a retry spares the next"}
+        sessionId: {$ref: "#/components/schemas/SessionId", description: "Of the holder. Needed if several holds share the token"}
         graceMillis: {type: integer, minimum: 0, maximum: 3600000, default: 0}
         reason: {$ref: "#/components/schemas/Text"}
     EndSession:

@@ -60,7 +60,7 @@ function confirm({ question, consequence, verb, hasGrace }, change) {
 }
 
 /** By the token, so that a lock which has passed on meanwhile stays with its new holder. */
-function release({ name, token, who }) {
+function release({ name, token, sessionId, who }) {
     const texts = {
         question: ['Release ', foreign(name), ' by force?'],
         consequence: [
@@ -74,7 +74,7 @@ function release({ name, token, who }) {
     };
     return confirm(texts, async (reason) => {
         const graceMillis = Number(byId('grace').value);
-        await post('force-release', { name, token, graceMillis, reason });
+        await post('force-release', { name, token, sessionId, graceMillis, reason });
         return `The hold with token ${token} is to end ${graceMillis ? `after ${duration(graceMillis)}` : 'now'}.`;
     });
 }
@@ -103,12 +103,13 @@ function button(text, action, subject, attributes) {
 
 const described = (client) => printable(`${client.name} (${process(client)})`);
 
-export function releaseButton(name, { token, session, client }) {
+/** Holds of a lock with several holders can share a token, so their sessions are named too. */
+export function releaseButton(name, { token, session, client }, isShared) {
     const who = session ? described(client) : 'a reservation';
     return button(
         'Release…',
         'release',
-        { name, token, who },
+        { name, token, sessionId: isShared ? session : undefined, who },
         { class: 'bad', 'aria-label': `Release the hold of ${who}` },
     );
 }

@@ -95,7 +95,7 @@ function holders({ name, kind, holders: shown, holderCount }, mayFree) {
         ]),
         numberColumn('Held for', ({ heldMillis }) => optionalDuration(heldMillis)),
         numberColumn('Time left', ({ leftMillis }) => optionalDuration(leftMillis)),
-        mayFree && numberColumn('Action', (holder) => releaseButton(name, holder)),
+        mayFree && numberColumn('Action', (holder) => releaseButton(name, holder, holderCount > 1)),
     ];
     return [
         table('Holders', shown, ({ token }) => token, columns),

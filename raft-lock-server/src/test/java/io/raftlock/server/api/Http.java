@@ -107,22 +107,17 @@ record Http(HttpClient client, String url, String authorization) {
                 .join();
     }
 
-    /** Returns when the lock has one waiter. */
-    CompletableFuture<Answer> queue(String session, int id, String name, int waitMillis) {
-        CompletableFuture<Answer> answer =
-                send(
-                        "acquire",
-                        json(
-                                "session",
-                                session,
-                                "requestId",
-                                id,
-                                "name",
-                                name,
-                                "waitMillis",
-                                waitMillis));
+    /** Returns when the acquire waits. */
+    CompletableFuture<Answer> queue(
+            String session, int id, String name, int waitMillis, Object... more) {
+        int before = waiters(name);
+        ObjectNode body = (ObjectNode) json(more);
+        body.put("session", session).put("requestId", id).put("name", name);
+        CompletableFuture<Answer> answer = send("acquire", body.put("waitMillis", waitMillis));
         Await.until(
-                "the acquire waits", Patience.LONG, () -> answer.isDone() || waiters(name) == 1);
+                "the acquire waits",
+                Patience.LONG,
+                () -> answer.isDone() || waiters(name) > before);
         return answer;
     }
 

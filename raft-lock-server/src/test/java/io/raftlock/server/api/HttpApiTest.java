@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.Patience;
 import io.raftlock.server.api.Http.Answer;
 import io.raftlock.testkit.host.Await;
@@ -246,6 +247,74 @@ class HttpApiTest {
         leader.acquire(first, 7, "pool", "mode", "semaphore", "limit", 3)
                 .refused(409, "NOT_AVAILABLE");
         assertThat(leader.get("lock", "name", "pool").text("/limit")).isEqualTo("3");
+    }
+
+    private static void resize(String name, int permits) {
+        try (RaftLockClient client =
+                RaftLockClient.builder()
+                        .endpoints(
+                                cluster.config(0).members().stream()
+                                        .map(member -> member.client().toString())
+                                        .toArray(String[]::new))
+                        .build()) {
+            client.semaphore(name, 3).resize(permits);
+        }
+    }
+
+    private static Object[] permits(int wanted) {
+        return new Object[] {"mode", "semaphore", "limit", 3, "permits", wanted};
+    }
+
+    @Test
+    void thePermitsInForceCountAndNotThoseDeclared() {
+        leader.acquire(first, 1, "grown", permits(4)).refused(409, "TOO_MANY_PERMITS");
+        resize("grown", 4);
+        follower.acquire(first, 2, "grown", permits(4)).ok();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWaitForMorePermitsThanAResizeLeavesIsRefused(boolean isPushLost) {
+        String name = "shrunk/" + isPushLost;
+        leader.acquire(first, 1, name, permits(1)).ok();
+        CompletableFuture<Answer> waiting = follower.queue(second, 1, name, LONG_WAIT, permits(3));
+        if (isPushLost) {
+            other.post("keep-alive", "session", second).ok();
+        }
+
+        resize(name, 2);
+
+        waiting.join().refused(409, "TOO_MANY_PERMITS");
+    }
+
+    @Test
+    void aForcedReleaseOfASharedTokenNamesTheSession() {
+        Answer writer = leader.acquire(first, 1, "equal", "mode", "write");
+        CompletableFuture<Answer> one = leader.queue(first, 2, "equal", LONG_WAIT, "mode", "read");
+        CompletableFuture<Answer> two =
+                follower.queue(second, 1, "equal", LONG_WAIT, "mode", "read");
+        leader.release(first, 3, writer).ok();
+        String token = one.join().text("/token");
+        assertThat(two.join().text("/token")).isEqualTo(token);
+        String id = other.get("lock", "name", "equal").text("/holders/1/session");
+        Http operator = other.withAdminSecret();
+
+        operator.post("force-release", "name", "equal", "token", token)
+                .refused(409, "CHANGE_REFUSED");
+        operator.post(
+                        "force-release",
+                        "name",
+                        "equal",
+                        "token",
+                        token,
+                        "sessionId",
+                        id,
+                        "graceMillis",
+                        LONG_WAIT)
+                .ok();
+
+        assertThat(leader.keepAlive(first, one.join()).text("/held/0/recalled")).isEqualTo("false");
+        assertThat(leader.keepAlive(second, two.join()).text("/held/0/recalled")).isEqualTo("true");
     }
 
     @Test
