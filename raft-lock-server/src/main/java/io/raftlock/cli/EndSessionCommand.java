@@ -8,7 +8,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.ExitCode;
-import io.raftlock.server.config.PrintableText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,15 +23,17 @@ import picocli.CommandLine.Parameters;
         footer = "  raft-lock end-session 7f000 --reason 'host3 is switched off'",
         mixinStandardHelpOptions = true)
 final class EndSessionCommand extends LeaderCommand {
-    @Parameters(paramLabel = "SESSION", description = "Its id, as \"sessions\" shows it.")
-    private String id = "";
+    @Parameters(
+            paramLabel = "SESSION",
+            converter = SessionIdConverter.class,
+            description = "Its id, as \"sessions\" shows it.")
+    private SessionId session = new SessionId(0);
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit log.")
     private String reason = "";
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        SessionId session = session();
         Response answer =
                 leader.ask(
                         new Request.EndSession(
@@ -49,16 +50,5 @@ final class EndSessionCommand extends LeaderCommand {
             output.print(json.put("outcome", "done"), "ended session " + session);
         }
         return ExitCode.OK;
-    }
-
-    private SessionId session() {
-        try {
-            return new SessionId(Long.parseUnsignedLong(id, 16));
-        } catch (NumberFormatException wrong) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "found %s, expected an id such as 7f000: \"raft-lock sessions\" lists them"
-                            .formatted(PrintableText.quoted(id)));
-        }
     }
 }

@@ -43,7 +43,7 @@ final class QuotasCommand {
                 converter = Resources.class,
                 completionCandidates = Resources.class,
                 description =
-                        "One of ${COMPLETION-CANDIDATES}. A prefix has locks and waiters only.")
+                        "One of ${COMPLETION-CANDIDATES}. Connections, sessions and requests are for clients only.")
         private Quota.@Nullable Resource resource;
 
         @Option(

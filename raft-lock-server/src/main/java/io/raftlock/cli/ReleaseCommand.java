@@ -7,6 +7,7 @@ import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.DurationText;
 
@@ -28,7 +29,8 @@ import java.util.List;
         },
         footer = {
             "  raft-lock release nightly --force --grace 10s --reason 'job hangs'",
-            "  raft-lock release orders/42 --force --token 36864"
+            "  raft-lock release orders/42 --force --token 36864",
+            "  raft-lock release printers --force --session 7f000"
         },
         mixinStandardHelpOptions = true)
 final class ReleaseCommand extends LeaderCommand {
@@ -66,12 +68,26 @@ final class ReleaseCommand extends LeaderCommand {
     private @Nullable Long token;
 
     @Option(
+            names = "--session",
+            paramLabel = "SESSION",
+            converter = SessionIdConverter.class,
+            description =
+                    "End only the holds of this session. Needed with a token that several holds share.")
+    private @Nullable SessionId session;
+
+    @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
             description =
                     "How long to wait until the holds have ended; exits with 8 after that. Default: the grace and a minute.")
     private @Nullable Duration wait;
+
+    private record Hold(long token, SessionId session) {
+        static Hold of(LockParty holder) {
+            return new Hold(holder.token(), holder.session());
+        }
+    }
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
@@ -90,76 +106,110 @@ final class ReleaseCommand extends LeaderCommand {
                     before.sentence()
                             + "; nothing was changed: add --force to take it from its holders");
         }
-        List<Long> tokens = tokens(before);
-        if (tokens.isEmpty()) {
-            print("unchanged", tokens, before, "nothing to do");
+        List<Hold> holds = holds(before);
+        if (holds.isEmpty()) {
+            print("unchanged", holds, before, "nothing to do");
             return ExitCode.OK;
         }
-        // Hold by hold, so that a repeated request cannot hit the next holder.
-        for (long each : tokens) {
-            Response answer =
-                    leader.ask(
-                            new Request.ForceRelease(
-                                    secret, before.lock().name(), each, grace.toMillis(), why));
-            if (!LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
-                LeaderCalls.expect(answer, Response.Done.class);
-            }
+        // Token by token, so that a repeated request cannot hit the next holder.
+        for (long each : tokens(holds)) {
+            release(
+                    leader,
+                    new Request.ForceRelease(
+                            secret, before.lock().name(), each, grace.toMillis(), why),
+                    holds);
         }
-        LockView after = awaitEnd(leader, secret, tokens);
-        if (isHeld(after, tokens)) {
-            print("unfinished", tokens, after, "not released yet, but the cluster goes on with it");
+        LockView after = awaitEnd(leader, secret, holds);
+        if (isHeld(after, holds)) {
+            print("unfinished", holds, after, "not released yet, but the cluster goes on with it");
             return ExitCode.NOT_FINISHED;
         }
         if (token == null && hasUnlisted(before)) {
             print(
                     "unfinished",
-                    tokens,
+                    holds,
                     after,
-                    "released the " + tokens.size() + " oldest holds; repeat this for the others");
+                    "released the " + holds.size() + " oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", tokens, after, "released the hold");
+        print("done", holds, after, "released the hold");
         return ExitCode.OK;
     }
 
-    /** Returns the tokens of the holds to end. */
-    private List<Long> tokens(LockView view) {
-        Long only = token;
-        List<Long> listed =
-                view.lock().holders().stream()
-                        .filter(
-                                holder ->
-                                        only == null
-                                                || (holder.token() <= only
-                                                        && only <= holder.lastToken()))
-                        .map(LockParty::token)
-                        .distinct()
-                        .toList();
+    /** Ends those of the holds that have the request's token. */
+    private void release(LeaderCalls leader, Request.ForceRelease request, List<Hold> holds)
+            throws InterruptedException {
+        if (session == null) {
+            // Older clusters know only this request. Newer ones refuse it for a shared token.
+            Response answer = leader.ask(request);
+            if (token != null || !LeaderCalls.isRefused(answer, ErrorCode.CHANGE_REFUSED)) {
+                expectEnded(answer);
+                return;
+            }
+        }
+        for (Hold hold : holds) {
+            if (hold.token() == request.token()) {
+                expectEnded(leader.ask(new Request.ForceReleaseOfSession(request, hold.session())));
+            }
+        }
+    }
+
+    private static void expectEnded(Response answer) {
+        if (!LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
+            LeaderCalls.expect(answer, Response.Done.class);
+        }
+    }
+
+    /** Returns the holds to end. */
+    private List<Hold> holds(LockView view) {
+        List<Hold> listed =
+                view.lock().holders().stream().filter(this::isMeant).map(Hold::of).toList();
         if (listed.isEmpty() && hasUnlisted(view)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "token %d is not among the holds that \"raft-lock lock\" lists: use end-session for a later one"
-                            .formatted(only));
+                    "the hold is not among those that \"raft-lock lock\" lists: use end-session for a later one");
+        }
+        if (token != null && session == null && listed.size() > 1) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "several holds share token %d: add --session with one that \"raft-lock lock\" lists"
+                            .formatted(token));
         }
         return listed;
+    }
+
+    private boolean isMeant(LockParty holder) {
+        return (token == null || (holder.token() <= token && token <= holder.lastToken()))
+                && (session == null || session.equals(holder.session()));
+    }
+
+    private static List<Long> tokens(List<Hold> holds) {
+        return holds.stream().map(Hold::token).distinct().toList();
     }
 
     private static boolean hasUnlisted(LockView view) {
         return view.lock().holderCount() > view.lock().holders().size();
     }
 
-    private static boolean isHeld(LockView view, List<Long> tokens) {
-        return view.lock().holders().stream().map(LockParty::token).anyMatch(tokens::contains);
+    /** A hold that has become a reservation keeps its token but not its session. */
+    private static boolean isHeld(LockView view, List<Hold> holds) {
+        List<Long> tokens = tokens(holds);
+        return view.lock().holders().stream()
+                .anyMatch(
+                        holder ->
+                                LockText.isReservation(holder)
+                                        ? tokens.contains(holder.token())
+                                        : holds.contains(Hold.of(holder)));
     }
 
-    private LockView awaitEnd(LeaderCalls leader, String secret, List<Long> tokens)
+    private LockView awaitEnd(LeaderCalls leader, String secret, List<Hold> holds)
             throws InterruptedException {
         Duration limit = wait == null ? grace.plus(USUAL_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();
         while (true) {
             LockView now = LockView.ask(leader, secret, name);
-            if (!isHeld(now, tokens)
+            if (!isHeld(now, holds)
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
                 return now;
             }
@@ -168,9 +218,9 @@ final class ReleaseCommand extends LeaderCommand {
         }
     }
 
-    private void print(String outcome, List<Long> tokens, LockView now, String text) {
+    private void print(String outcome, List<Hold> holds, LockView now, String text) {
         ObjectNode json = JsonText.object().put("outcome", outcome);
-        tokens.stream().map(String::valueOf).forEach(json.putArray("tokens")::add);
+        tokens(holds).stream().map(String::valueOf).forEach(json.putArray("tokens")::add);
         json.set("lock", now.json());
         output.print(json, text + "; now " + now.sentence());
     }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -147,6 +148,105 @@ class LockCommandsTest {
                 .isEqualTo("released the hold; now \"shared\" is free\n");
     }
 
+    /** Returns holds of billing and stock that were granted together. */
+    private List<LockGrant> holdsWithOneToken(String name) {
+        LockGrant writer = billing.readWriteLock(name).writeLock().acquire();
+        List<CompletableFuture<LockGrant>> readers = new ArrayList<>();
+        for (RaftLockClient client : List.of(billing, stock)) {
+            CompletableFuture<QueuePosition> queued = new CompletableFuture<>();
+            readers.add(
+                    client.readWriteLock(name)
+                            .readLock()
+                            .acquireAsync(AcquireOptions.defaults().onProgress(queued::complete)));
+            assertThat(queued).succeedsWithin(Patience.LONG);
+        }
+        writer.release();
+        List<LockGrant> holds = readers.stream().map(CompletableFuture::join).toList();
+        assertThat(holds.get(0).token()).isEqualTo(holds.get(1).token());
+        return holds;
+    }
+
+    @Test
+    void aSharedTokenNeedsTheSessionOfItsHolder() {
+        List<LockGrant> holds = holdsWithOneToken("equal");
+        String release = "release equal --force --token " + holds.get(0).token().value();
+        assertThat(run(2, release).err()).contains("add --session");
+
+        run(0, release + " --session " + stock.sessionId().orElseThrow());
+
+        assertThat(holds.get(1).lost()).succeedsWithin(Patience.LONG);
+        assertThat(run(0, "lock equal").out()).contains("1 holding", "billing");
+    }
+
+    @Test
+    void allHoldsOfASharedTokenAreReleased() {
+        holdsWithOneToken("together");
+        assertThat(run(0, "release together --force").out()).endsWith("is free\n");
+    }
+
+    @Test
+    void storedEntriesAreListedAndDeleted() throws IOException {
+        IntStream.range(0, 250)
+                .parallel()
+                .forEach(at -> billing.latch("kept/latch/" + at, 3).countDown());
+        billing.semaphore("kept/pool", 1).resize(4);
+        billing.lock("kept/job")
+                .acquire(AcquireOptions.defaults().minHold(Duration.ofHours(2)))
+                .release();
+
+        assertThat(run(0, "stored kept/ --json").json().get("entries")).hasSize(252);
+        assertThat(run(0, "stored kept/ --limit 2").out().lines().toList())
+                .satisfiesExactly(
+                        head ->
+                                assertThat(head)
+                                        .containsSubsequence(
+                                                "NAME", "KIND", "COUNT", "LEFT", "CLIENT"),
+                        row ->
+                                assertThat(row)
+                                        .containsSubsequence(
+                                                "kept/job", "reservation", "1h59m", "billing"),
+                        row ->
+                                assertThat(row)
+                                        .containsSubsequence(
+                                                "kept/latch/0", "latch", "2/3", "billing"));
+        assertThat(
+                        run(0, "stored kept/ --kind semaphore --json")
+                                .json()
+                                .at("/entries/0")
+                                .toString())
+                .isEqualTo(
+                        "{\"name\":\"kept/pool\",\"kind\":\"semaphore\",\"client\":\"billing\",\"permits\":4,\"leftMillis\":null}");
+
+        assertThat(run(2, "delete --prefix kept/").err())
+                .contains("found 252 entries", "add --force");
+        assertThat(run(0, "delete kept/latch/1 --kind latch --force").out())
+                .isEqualTo("deleted 1 entry\n");
+        assertThat(run(0, "delete kept/latch/1 --force").out()).isEqualTo("nothing to do\n");
+        assertThat(
+                        run(0, "delete --prefix kept/ --kind latch --force --json")
+                                .json()
+                                .get("deleted")
+                                .asInt())
+                .isEqualTo(249);
+        assertThat(stock.lock("kept/job").tryLock()).isFalse();
+        assertThat(run(0, "delete --prefix kept/ --force").out()).isEqualTo("deleted 2 entries\n");
+        assertThat(stock.lock("kept/job").tryLock()).isTrue();
+    }
+
+    @Test
+    void deletingOneKindSparesTheOtherEntriesOfItsName() throws IOException {
+        billing.semaphore("twice", 1).resize(4);
+        billing.lock("twice")
+                .acquire(AcquireOptions.defaults().minHold(Duration.ofHours(2)))
+                .release();
+
+        assertThat(run(0, "delete twice --kind semaphore --force").err())
+                .contains("is also a reservation");
+        assertThat(run(0, "stored twice --limit 1 --json").json().get("entries")).hasSize(2);
+        run(0, "delete twice --force");
+        assertThat(run(0, "stored twice").out()).isEqualTo("no entries\n");
+    }
+
     @Test
     void aListedSessionCanBeEnded() throws IOException {
         billing.lock("owned").lock();
@@ -222,6 +322,9 @@ class LockCommandsTest {
         "locks --limit 0, expected at least 1",
         "graph --dot --json, expected one of them",
         "end-session billing, expected an id",
+        "delete --force, either NAME or --prefix",
+        "delete x --prefix x --force, either NAME or --prefix",
+        "stored --kind mutex, expected one of latch",
         "watch x --interval 0s, expected at least 10ms",
         "transfer n9, expected one of n1",
         "lock, raft-lock lock --help"

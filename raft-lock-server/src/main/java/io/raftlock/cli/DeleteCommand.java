@@ -1,0 +1,146 @@
+package io.raftlock.cli;
+
+import io.raftlock.json.StoredJson;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.StoredSummary;
+import io.raftlock.server.ExitCode;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Deletes latches, resized numbers of permits and reservations, page by page. */
+@Command(
+        name = "delete",
+        description = {
+            "Deletes latches, resized numbers of permits and reservations.",
+            "Those who wait for a latch are refused, and a reserved lock passes on at once."
+        },
+        footer = {
+            "  raft-lock delete import/7 --force",
+            "  raft-lock delete --prefix import/ --kind latch --force --reason 'abandoned'"
+        },
+        mixinStandardHelpOptions = true)
+final class DeleteCommand extends LeaderCommand {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            converter = LockNameConverter.class,
+            description = "Its name, as \"stored\" shows it.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "All whose names begin with it; '' for all.")
+    private @Nullable String prefix;
+
+    @Mixin private StoredKind kind = new StoredKind();
+
+    @Option(names = "--force", description = "Do it. Without this, they are only counted.")
+    private boolean isForced;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit log.")
+    private String reason = "";
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        String start = start();
+        fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
+        String secret = cluster.adminSecretIfAny();
+        // Without a list, the cluster can say that the caller lacks the right.
+        long count =
+                name != null && isForced && kind.isAny()
+                        ? delete(leader, secret, List.of(new LockName(name)))
+                        : deleteListed(leader, secret, start);
+        if (!isForced) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "found " + entries(count) + "; nothing was changed: add --force to delete");
+        }
+        output.print(
+                JsonText.object()
+                        .put("outcome", count == 0 ? "unchanged" : "done")
+                        .put("deleted", count),
+                count == 0 ? "nothing to do" : "deleted " + entries(count));
+        return ExitCode.OK;
+    }
+
+    private long deleteListed(LeaderCalls leader, String secret, String start)
+            throws InterruptedException {
+        ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
+        long count = 0;
+        String cursor = "";
+        do {
+            Response.Stored page =
+                    leader.ask(
+                            new Request.ListStored(
+                                    secret, start, cursor, ProtocolLimits.MAX_NAMES_PER_DELETE),
+                            Response.Stored.class);
+            count += delete(leader, secret, selected(page, progress));
+            // A name comes before all others that begin with it.
+            cursor = name == null ? page.cursor() : "";
+            if (isForced && !cursor.isEmpty()) {
+                progress.show("deleted " + entries(count) + " so far");
+            }
+        } while (!cursor.isEmpty());
+        return count;
+    }
+
+    /** Returns how many were deleted, or would be with {@code --force}. */
+    private int delete(LeaderCalls leader, String secret, List<LockName> names)
+            throws InterruptedException {
+        return isForced && !names.isEmpty()
+                ? leader.ask(new Request.ForceDelete(secret, names, reason), Response.Deleted.class)
+                        .count()
+                : names.size();
+    }
+
+    private String start() {
+        if (name != null && prefix == null) {
+            return name;
+        }
+        if (name == null && prefix != null) {
+            return fitting("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
+        }
+        throw new CommandException(
+                ExitCode.CANNOT_START, "say what to delete, with either NAME or --prefix PREFIX");
+    }
+
+    /** The cluster deletes all entries of a name, so one that also has another kind is kept. */
+    private List<LockName> selected(Response.Stored page, ProgressLines progress) {
+        Set<LockName> names = new LinkedHashSet<>();
+        for (StoredSummary entry : kind.select(page.entries())) {
+            if (name == null || entry.name().value().equals(name)) {
+                names.add(entry.name());
+            }
+        }
+        for (StoredSummary entry : page.entries()) {
+            if (!kind.includes(entry) && names.remove(entry.name())) {
+                progress.last(
+                        "skipped %s, which is also a %s: delete it without --kind"
+                                .formatted(
+                                        LockText.name(entry.name()),
+                                        StoredJson.kind(entry.kind())));
+            }
+        }
+        return List.copyOf(names);
+    }
+
+    private static String entries(long count) {
+        return count + (count == 1 ? " entry" : " entries");
+    }
+}

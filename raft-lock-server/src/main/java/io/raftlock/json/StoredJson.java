@@ -1,0 +1,31 @@
+package io.raftlock.json;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.StoredSummary;
+
+import java.util.Locale;
+
+/** Latches, resized semaphores and reservations as JSON. */
+public final class StoredJson {
+    private StoredJson() {}
+
+    /** Returns an entry of a list that was made at that time of the cluster clock. */
+    public static ObjectNode entry(StoredSummary entry, long clockMillis) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("name", entry.name().value());
+        json.put("kind", kind(entry.kind()));
+        json.put("client", entry.client().isEmpty() ? null : entry.client());
+        if (entry.kind() == StoredSummary.Kind.LATCH) {
+            json.put("count", entry.count()).put("remaining", entry.remaining());
+        } else if (entry.kind() == StoredSummary.Kind.SEMAPHORE) {
+            json.put("permits", entry.count());
+        }
+        return json.put("leftMillis", LockJson.leftMillis(entry.deadlineMillis(), clockMillis));
+    }
+
+    public static String kind(StoredSummary.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+}
