@@ -12,6 +12,9 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +22,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** An acquire that could never be granted is refused; any other is not. */
+@ParameterizedClass
+@ValueSource(ints = {Snapshot.KINDS_FORMAT, Snapshot.LIFETIMES_FORMAT})
 class DeadlockTest {
     private static final LockMode SEMAPHORE = LockMode.semaphore(1, 2);
+
+    @Parameter int format;
 
     private LockStateMachine machine = new LockStateMachine();
     private SessionId session = new SessionId(0);
@@ -31,7 +38,7 @@ class DeadlockTest {
         machine = new LockStateMachine();
         index = 0;
         number = 0;
-        apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        apply(new Command.RaiseFormat(format));
         ClientMetadata client = new ClientMetadata("billing", "web-1", 12);
         session =
                 ((Outcome.SessionOpened)
@@ -133,11 +140,12 @@ class DeadlockTest {
     }
 
     @Test
-    void aSetAtTheHeadOfAFreeLockBlocksIt() {
+    void aSetAtTheHeadOfAFreeLockBlocksItUnlessItCanBePassed() {
         begin();
         acquire(1, LockMode.MUTEX, true, "a");
         acquire(2, LockMode.MUTEX, true, "free", "a");
-        assertThat(isDeadlock(acquire(1, LockMode.MUTEX, true, "free"))).isTrue();
+        assertThat(isDeadlock(acquire(1, LockMode.MUTEX, true, "free")))
+                .isEqualTo(format < Snapshot.LIFETIMES_FORMAT);
     }
 
     @Test

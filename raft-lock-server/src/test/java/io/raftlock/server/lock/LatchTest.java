@@ -65,9 +65,7 @@ class LatchTest {
 
     @Test
     void openLatchesAreForgottenWhenThereAreTooMany() {
-        TestLog small =
-                new TestLog(new LockStateMachine(Snapshot.EMPTY, new Capacity(8, 8, 8, 100, 100)));
-        small.apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        TestLog small = TestLog.inFormat(Snapshot.KINDS_FORMAT, new Capacity(8, 8, 8, 100, 100));
         TestSession session = small.open();
         for (int at = 0; at < 8; at++) {
             assertThat(small.apply(session.countDown("l" + at, 1, 0)))

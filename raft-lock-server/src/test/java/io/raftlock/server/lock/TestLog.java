@@ -21,6 +21,7 @@ final class TestLog {
 
     private final Map<LockName, Long> highestTokens = new HashMap<>();
     private LockStateMachine machine;
+    private Capacity capacity = Capacity.STANDARD;
     private long clockMillis;
     private long secrets;
     private List<Notice> notices = List.of();
@@ -48,7 +49,7 @@ final class TestLog {
 
     /** Continues with a machine made from a snapshot, as after a restart. */
     void restart() {
-        machine = new LockStateMachine(machine.snapshot());
+        machine = new LockStateMachine(machine.snapshot(), capacity);
     }
 
     void advanceMillis(long millis) {
@@ -87,8 +88,15 @@ final class TestLog {
 
     /** Opens a session with a secret of its own. */
     TestSession open() {
+        return open(NOBODY.name());
+    }
+
+    TestSession open(String client) {
         SessionSecret secret = new SessionSecret(7, ++secrets);
-        Outcome.SessionOpened opened = (Outcome.SessionOpened) apply(opening(secret, TTL_MILLIS));
+        ClientMetadata metadata = new ClientMetadata(client, NOBODY.host(), NOBODY.pid());
+        Outcome.SessionOpened opened =
+                (Outcome.SessionOpened)
+                        apply(new Command.OpenSession(secret, TTL_MILLIS, metadata));
         return new TestSession(opened.session(), secret);
     }
 
@@ -116,7 +124,12 @@ final class TestLog {
     }
 
     static TestLog inFormat(int format) {
-        TestLog log = new TestLog();
+        return inFormat(format, Capacity.STANDARD);
+    }
+
+    static TestLog inFormat(int format, Capacity capacity) {
+        TestLog log = new TestLog(new LockStateMachine(Snapshot.EMPTY, capacity));
+        log.capacity = capacity;
         log.apply(new Command.RaiseFormat(format));
         return log;
     }
@@ -135,5 +148,28 @@ final class TestLog {
     /** Returns why the command is refused. */
     ErrorCode refusal(Command command) {
         return ((Outcome.Refused) apply(command)).code();
+    }
+
+    /** Returns why the last entry has refused the waiter. A retry is told the same. */
+    ErrorCode refusalOfWaiter(Command.Acquire acquire) {
+        Outcome.Refused why =
+                notices.stream()
+                        .filter(Notice.WaiterRefused.class::isInstance)
+                        .map(Notice.WaiterRefused.class::cast)
+                        .filter(
+                                refused ->
+                                        refused.session().equals(acquire.session())
+                                                && refused.number() == acquire.number())
+                        .findFirst()
+                        .orElseThrow()
+                        .why();
+        assertThat(isGone(acquire)).isTrue();
+        assertThat(apply(acquire)).isEqualTo(why);
+        return why.code();
+    }
+
+    /** Allows the next entry to show a lock with an older token than before. */
+    void forgetTokens() {
+        highestTokens.clear();
     }
 }

@@ -1,11 +1,14 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Makes the commands of one session, each with the next number. */
 final class TestSession {
@@ -131,5 +134,37 @@ final class TestSession {
     Command.ExtendHold extend(String name, long token, long holdMillis) {
         return new Command.ExtendHold(
                 id, ++lastNumber, answeredUpTo, new LockName(name), 1, token, holdMillis);
+    }
+
+    Command.Acquire acquire(String name, long owner, LockMode mode) {
+        return acquire(true, new LockRequest(new LockName(name), owner, 0, "", mode));
+    }
+
+    /** Asks for one lock or a set, for an owner that does nothing else until it has them. */
+    Command.Acquire acquireUntimed(long owner, LockMode mode, String... names) {
+        List<LockName> all = Stream.of(names).map(LockName::new).toList();
+        return acquire(
+                true,
+                new LockRequest(
+                        all.get(0),
+                        owner,
+                        0,
+                        "",
+                        mode,
+                        AcquireTerms.of(0, all.subList(1, all.size()), true)));
+    }
+
+    Command.ResizeSemaphore resize(String name, int permits, long lifetimeMillis) {
+        return new Command.ResizeSemaphore(
+                id, ++lastNumber, answeredUpTo, new LockName(name), permits, lifetimeMillis);
+    }
+
+    Command.CountDown countDown(String name, int count, int by, long lifetimeMillis) {
+        return new Command.CountDown(
+                id, ++lastNumber, answeredUpTo, new LockName(name), count, by, lifetimeMillis);
+    }
+
+    Command.Delete delete(String name, LockMode.Kind of) {
+        return new Command.Delete(id, ++lastNumber, answeredUpTo, new LockName(name), of);
     }
 }

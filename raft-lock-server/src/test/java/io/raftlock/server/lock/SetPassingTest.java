@@ -1,0 +1,126 @@
+package io.raftlock.server.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.protocol.LockMode;
+
+import org.junit.jupiter.api.Test;
+
+/** Who passes a waiting set, and who does not. */
+class SetPassingTest {
+    private final TestLog log = TestLog.inFormat(Snapshot.LIFETIMES_FORMAT);
+    private final TestSession holder = log.open();
+    private final TestSession sets = log.open();
+    private final TestSession third = log.open();
+    private long lastOwner = 100;
+
+    /** Asks for locks as a thread does, and blocks. */
+    private Command.Acquire lock(TestSession session, long owner, String... names) {
+        Command.Acquire acquire = session.acquireUntimed(owner, LockMode.MUTEX, names);
+        log.apply(acquire);
+        return acquire;
+    }
+
+    /** Asks for locks as a grant does, which has an owner of its own. */
+    private Command.Acquire grant(TestSession session, String... names) {
+        return lock(session, ++lastOwner, names);
+    }
+
+    private void stampAfter(long millis) {
+        log.advanceMillis(millis);
+        log.apply(new Command.Stamp());
+    }
+
+    @Test
+    void onlyThoseThatTheSetWaitsForPassIt() {
+        Command.Acquire a = grant(holder, "a");
+        Command.Acquire set = grant(sets, "a", "b");
+        grant(third, "unrelated");
+        Command.Acquire stranger = grant(third, "b");
+        Command.Acquire b = grant(holder, "b");
+        assertThat(log.holds(b)).isTrue();
+        log.applyEntry(holder.cancel(b), holder.cancel(a));
+        assertThat(log.holds(set)).isTrue();
+        assertThat(log.waits(stranger)).isTrue();
+    }
+
+    @Test
+    void aWaiterPassesWhenItsLockBecomesFree() {
+        lock(holder, 1, "a");
+        Command.Acquire before = grant(third, "b");
+        grant(sets, "a", "b");
+        Command.Acquire b = lock(holder, 1, "b");
+        log.apply(third.cancel(before));
+        assertThat(log.holds(b)).isTrue();
+    }
+
+    @Test
+    void aWaiterPassesWhenAnotherWaitClosesTheCycle() {
+        lock(holder, 1, "a");
+        lock(third, 1, "x");
+        grant(sets, "a", "z");
+        Command.Acquire z = lock(third, 1, "z");
+        assertThat(log.waits(z)).isTrue();
+        Command.Acquire x = lock(holder, 1, "x");
+        assertThat(log.holds(z)).isTrue();
+        assertThat(log.waits(x)).isTrue();
+    }
+
+    @Test
+    void aRequestFromBeforeTheHoldDoesNotPass() {
+        Command.Acquire blocking = grant(third, "a");
+        Command.Acquire ahead = grant(third, "b");
+        Command.Acquire early = holder.acquireUntimed(1, LockMode.MUTEX, "b");
+        Command.Acquire a = grant(holder, "a");
+        grant(sets, "a", "b");
+        log.apply(early);
+        log.applyEntry(third.cancel(blocking), third.cancel(ahead));
+        stampAfter(1_000);
+        assertThat(log.holds(a)).isTrue();
+        assertThat(log.waits(early)).isTrue();
+    }
+
+    @Test
+    void passingIsFreeWhileAnOlderHoldBlocksTheSet() {
+        grant(holder, "a");
+        grant(sets, "a", "b");
+        for (int round = 0; round < 5; round++) {
+            Command.Acquire b = grant(holder, "b");
+            assertThat(log.holds(b)).isTrue();
+            log.apply(holder.cancel(b));
+        }
+    }
+
+    @Test
+    void holdsThatOverlapForEverDoNotStarveTheSet() {
+        Command.Acquire held = grant(holder, "a");
+        Command.Acquire set = grant(sets, "a", "b");
+        int passes = 0;
+        while (passes < 10 && !log.holds(set)) {
+            Command.Acquire next = grant(holder, passes % 2 == 0 ? "b" : "a");
+            passes += log.holds(next) ? 1 : 0;
+            log.restart();
+            log.apply(holder.cancel(held));
+            held = next;
+        }
+        assertThat(passes).as("one beside the older hold, and one for each lock").isEqualTo(3);
+    }
+
+    @Test
+    void aThreadThatIsBlockedAlwaysPassesAndAGrantAfterAPause() {
+        Command.Acquire a = lock(holder, 1, "a");
+        grant(sets, "a", "b", "c");
+        lock(holder, 1, "b");
+        log.apply(holder.cancel(a));
+        for (int round = 0; round < 5; round++) {
+            Command.Acquire c = lock(holder, 1, "c");
+            assertThat(log.holds(c)).isTrue();
+            log.apply(holder.cancel(c));
+        }
+        Command.Acquire c = grant(holder, "c");
+        stampAfter(249);
+        assertThat(log.waits(c)).isTrue();
+        stampAfter(250);
+        assertThat(log.holds(c)).isTrue();
+    }
+}

@@ -1,0 +1,84 @@
+package io.raftlock.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.server.mutation.SourceChange;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Bugs that the checks of snapshot equivalence and of progress have to find. */
+class PlantedRuleBugsTest {
+    private static final int RUNS = 300;
+
+    private enum Check {
+        EQUIVALENCE(SnapshotEquivalenceTest.class, "aRestartAtAnyEntryChangesNothing"),
+        WAITS_END(ProgressTest.class, "whenAllHoldersReleaseEveryWaiterIsGrantedOrRefused"),
+        SETS(ProgressTest.class, "callersThatLockInOrderFinishBesideSetsAndSoDoTheSets");
+
+        private final Class<?> test;
+        private final String method;
+
+        Check(Class<?> test, String method) {
+            this.test = test;
+            this.method = method;
+        }
+    }
+
+    private enum Bug {
+        AN_EVICTED_LATCH_CLOSES_IN_A_SNAPSHOT(
+                Check.EQUIVALENCE,
+                "lock/Locks",
+                "lock = lock.resize(LockMode.MAX_PERMITS, false);",
+                ""),
+        A_SNAPSHOT_FORGETS_DEFERRED_GRANTS(
+                Check.EQUIVALENCE,
+                "lock/LockStateMachine",
+                "locks.deferred().addAll(from.deferred().admissions());",
+                ""),
+        A_RESTORED_LATCH_IS_EVICTED_WHILE_IT_IS_HELD(
+                Check.EQUIVALENCE, "lock/Locks", "latches.pinChanged(lock.name());", ""),
+        A_RESIZE_LEAVES_OVERSIZED_WAITERS(
+                Check.WAITS_END, "lock/StoredCommands", "waits.refuseOversized(name);", ""),
+        AN_UPGRADE_OF_THE_FORMAT_LEAVES_OVERSIZED_WAITERS(
+                Check.WAITS_END, "lock/Format6Migration", "waits.refuseOversized(name);", ""),
+        DEFERRED_GRANTS_ARE_FORGOTTEN(
+                Check.WAITS_END, "lock/Locks", "deferred.add(now.name());", ""),
+        NOBODY_PASSES_A_SET(
+                Check.SETS, "lock/SetPassing", "return !sets.isEmpty();", "return false;"),
+        A_SET_IS_PASSED_WITHOUT_END(
+                Check.SETS, "lock/SetPassing", "counted.forEach(passes::put);", ""),
+        A_PASS_THAT_WAS_PUT_OFF_NEVER_COMES(
+                Check.SETS,
+                "lock/SetPasses",
+                "clockMillis < before.lastPassMillis() + pauseMillis",
+                "true");
+
+        private final Check check;
+        private final String file;
+        private final String before;
+        private final String after;
+
+        Bug(Check check, String file, String before, String after) {
+            this.check = check;
+            this.file = file;
+            this.before = before;
+            this.after = after;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Bug.class)
+    void aPlantedBugIsFound(Bug bug) throws Exception {
+        MutatedServer server =
+                MutatedServer.with(new SourceChange(bug.file, List.of(bug.before, bug.after)));
+        Optional<String> found = Optional.empty();
+        for (int seed = 1; seed <= RUNS && found.isEmpty(); seed++) {
+            found = server.run(bug.check.test, bug.check.method, seed);
+        }
+        assertThat(found).hasValueSatisfying(why -> assertThat(why).contains("seed "));
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftlock.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.format.Formats;
+import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Entry;
+import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.LatchRecord;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Snapshot;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** No mix of kinds, resizes and sets leaves a waiter behind. */
+class ProgressTest {
+    private static final int MOST_ROUNDS = 2_000;
+    private static final int MOST_STEPS = 100_000;
+
+    @Test
+    void everyWaitEnds() {
+        for (long seed = 1; seed <= Long.getLong("simulation.logs", 300); seed++) {
+            whenAllHoldersReleaseEveryWaiterIsGrantedOrRefused(seed);
+        }
+    }
+
+    @Test
+    void orderedCallersAndSetsFinish() {
+        for (long seed = 1; seed <= Long.getLong("simulation.logs", 300); seed++) {
+            callersThatLockInOrderFinishBesideSetsAndSoDoTheSets(seed);
+        }
+    }
+
+    void whenAllHoldersReleaseEveryWaiterIsGrantedOrRefused(long seed) {
+        LockStateMachine machine = new LockStateMachine(Snapshot.EMPTY, RandomLog.TINY);
+        RandomLog log = new RandomLog(seed, machine);
+        boolean isUpgraded = seed % 3 == 0;
+        apply(
+                machine,
+                0,
+                new Command.RaiseFormat(isUpgraded ? Snapshot.RECALLS_FORMAT : Formats.NEWEST));
+        for (int entry = 0; entry < 20 + seed % 100; entry++) {
+            machine.apply(machine.appliedIndex() + 1, log.next());
+        }
+        apply(machine, 0, new Command.RaiseFormat(Formats.NEWEST));
+        long number = 1_000_000;
+        for (int round = 0; round < MOST_ROUNDS && !waiters(machine).isEmpty(); round++) {
+            for (Grant hold :
+                    machine.snapshot().locks().stream()
+                            .flatMap(lock -> lock.holds().stream())
+                            .toList()) {
+                Claim claim = hold.claim();
+                number++;
+                apply(
+                        machine,
+                        100,
+                        hold.isReservation()
+                                ? new Command.ExpireHold(claim.name(), hold.token())
+                                : new Command.Release(
+                                        claim.session(),
+                                        number,
+                                        number - 1,
+                                        claim.name(),
+                                        claim.lock().owner(),
+                                        hold.token()));
+            }
+            stampIfDue(machine, 100);
+        }
+        assertThat(waiters(machine)).as("seed %d", seed).isEmpty();
+    }
+
+    /** Returns all waiters but those of latches that are closed. */
+    private static List<Claim> waiters(LockStateMachine machine) {
+        Snapshot state = machine.snapshot();
+        List<LockName> open =
+                state.latches().stream()
+                        .filter(latch -> latch.remaining() == 0)
+                        .map(LatchRecord::name)
+                        .toList();
+        return state.locks().stream()
+                .filter(
+                        lock ->
+                                lock.mode().kind() != LockMode.Kind.LATCH
+                                        || open.contains(lock.name()))
+                .flatMap(lock -> lock.waiters().stream())
+                .toList();
+    }
+
+    /** The others go on and on until each has done some tasks, so nobody finishes by default. */
+    void callersThatLockInOrderFinishBesideSetsAndSoDoTheSets(long seed) {
+        Random chance = new Random(seed);
+        LockStateMachine machine = new LockStateMachine();
+        apply(machine, 0, new Command.RaiseFormat(Formats.NEWEST));
+        List<OrderedCaller.Client> clients = new ArrayList<>();
+        for (int at = 0; at <= seed % 3; at++) {
+            Command open =
+                    new Command.OpenSession(
+                            new SessionSecret(1, at), 10_000, new ClientMetadata("", "", 1));
+            clients.add(
+                    new OrderedCaller.Client(
+                            ((Outcome.SessionOpened) apply(machine, 0, open)).session()));
+        }
+        List<OrderedCaller> callers = new ArrayList<>();
+        for (int at = 0; at < 8; at++) {
+            callers.add(
+                    new OrderedCaller(
+                            clients.get(chance.nextInt(clients.size())), chance, at % 3 == 0));
+        }
+        for (int step = 0;
+                step < MOST_STEPS && callers.stream().anyMatch(caller -> caller.finished() < 5);
+                step++) {
+            Optional<Command> command = callers.get(chance.nextInt(callers.size())).next(machine);
+            if (command.isPresent()) {
+                assertThat(apply(machine, 1, command.get()))
+                        .as("seed %d: %s", seed, command)
+                        .isNotInstanceOf(Outcome.Refused.class);
+            } else if (callers.stream().allMatch(caller -> caller.isWaiting(machine))) {
+                stampIfDue(machine, 250);
+            }
+        }
+        assertThat(callers).as("seed %d", seed).allMatch(caller -> caller.finished() >= 5);
+        assertThat(machine.clockMillis()).as("seed %d", seed).isLessThan(60_000);
+    }
+
+    /** Lets time pass, with a stamp only if the leader would propose one. */
+    private static void stampIfDue(LockStateMachine machine, long millis) {
+        if (machine.hasDeferredWork(machine.clockMillis() + millis)) {
+            apply(machine, millis, new Command.Stamp());
+        }
+    }
+
+    private static Outcome apply(LockStateMachine machine, long afterMillis, Command command) {
+        Entry entry = new Entry(machine.clockMillis() + afterMillis, List.of(command));
+        return machine.apply(machine.appliedIndex() + 1, entry).outcomes().get(0);
+    }
+}
