@@ -17,6 +17,7 @@ class PlantedRuleBugsTest {
     private enum Check {
         EQUIVALENCE(SnapshotEquivalenceTest.class, "aRestartAtAnyEntryChangesNothing"),
         WAITS_END(ProgressTest.class, "whenAllHoldersReleaseEveryWaiterIsGrantedOrRefused"),
+        STARVATION(ProgressTest.class, "aSetIsGrantedBesideGrantsThatOverlapForEver"),
         SETS(ProgressTest.class, "callersThatLockInOrderFinishBesideSetsAndSoDoTheSets");
 
         private final Class<?> test;
@@ -50,7 +51,7 @@ class PlantedRuleBugsTest {
         NOBODY_PASSES_A_SET(
                 Check.SETS, "lock/SetPassing", "return !sets.isEmpty();", "return false;"),
         A_SET_IS_PASSED_WITHOUT_END(
-                Check.SETS, "lock/SetPassing", "counted.forEach(passes::put);", ""),
+                Check.STARVATION, "lock/SetPassing", "counted.forEach(passes::put);", ""),
         A_PASS_THAT_WAS_PUT_OFF_NEVER_COMES(
                 Check.SETS,
                 "lock/SetPasses",

@@ -2,12 +2,16 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
@@ -22,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** No mix of kinds, resizes and sets leaves a waiter behind. */
 class ProgressTest {
@@ -39,6 +44,13 @@ class ProgressTest {
     void orderedCallersAndSetsFinish() {
         for (long seed = 1; seed <= Long.getLong("simulation.logs", 300); seed++) {
             callersThatLockInOrderFinishBesideSetsAndSoDoTheSets(seed);
+        }
+    }
+
+    @Test
+    void noSetStarves() {
+        for (long seed = 1; seed <= 50; seed++) {
+            aSetIsGrantedBesideGrantsThatOverlapForEver(seed);
         }
     }
 
@@ -104,12 +116,7 @@ class ProgressTest {
         apply(machine, 0, new Command.RaiseFormat(Formats.NEWEST));
         List<OrderedCaller.Client> clients = new ArrayList<>();
         for (int at = 0; at <= seed % 3; at++) {
-            Command open =
-                    new Command.OpenSession(
-                            new SessionSecret(1, at), 10_000, new ClientMetadata("", "", 1));
-            clients.add(
-                    new OrderedCaller.Client(
-                            ((Outcome.SessionOpened) apply(machine, 0, open)).session()));
+            clients.add(new OrderedCaller.Client(open(machine, at)));
         }
         List<OrderedCaller> callers = new ArrayList<>();
         for (int at = 0; at < 8; at++) {
@@ -131,6 +138,55 @@ class ProgressTest {
         }
         assertThat(callers).as("seed %d", seed).allMatch(caller -> caller.finished() >= 5);
         assertThat(machine.clockMillis()).as("seed %d", seed).isLessThan(60_000);
+    }
+
+    /** One session takes each lock of the set again as soon as its lease is over. */
+    void aSetIsGrantedBesideGrantsThatOverlapForEver(long seed) {
+        Random chance = new Random(seed);
+        LockStateMachine machine = new LockStateMachine();
+        apply(machine, 0, new Command.RaiseFormat(Formats.NEWEST));
+        SessionId busy = open(machine, 1);
+        SessionId patient = open(machine, 2);
+        List<LockName> names =
+                IntStream.range(0, 2 + chance.nextInt(6))
+                        .mapToObj(at -> new LockName("l" + at))
+                        .toList();
+        LockRequest set =
+                new LockRequest(
+                        names.get(0),
+                        1,
+                        0,
+                        "",
+                        LockMode.MUTEX,
+                        AcquireTerms.of(0, names.subList(1, names.size()), true));
+        long[] numbers = new long[names.size()];
+        long number = 0;
+        while (machine.clockMillis() < 60_000
+                && !(machine.claimState(patient, 1) instanceof ClaimState.Holding)) {
+            for (int at = 0; at < numbers.length; at++) {
+                if (machine.claimState(busy, numbers[at]) instanceof ClaimState.Gone) {
+                    numbers[at] = ++number;
+                    LockRequest lease =
+                            new LockRequest(names.get(at), number, 500 + chance.nextInt(1_500), "");
+                    apply(machine, 0, new Command.Acquire(busy, number, number - 1, true, lease));
+                }
+            }
+            // After the first time, this is a retry.
+            apply(machine, 0, new Command.Acquire(patient, 1, 0, true, set));
+            apply(machine, 10, new Command.Stamp());
+            machine.overdueHolds(machine.clockMillis(), 1)
+                    .forEach(expiry -> apply(machine, 0, expiry));
+        }
+        assertThat(machine.claimState(patient, 1))
+                .as("seed %d", seed)
+                .isInstanceOf(ClaimState.Holding.class);
+    }
+
+    private static SessionId open(LockStateMachine machine, int secret) {
+        Command open =
+                new Command.OpenSession(
+                        new SessionSecret(1, secret), 10_000, new ClientMetadata("", "", 1));
+        return ((Outcome.SessionOpened) apply(machine, 0, open)).session();
     }
 
     /** Lets time pass, with a stamp only if the leader would propose one. */

@@ -217,7 +217,7 @@ final class RandomLog {
                 isForClient ? Quota.Scope.CLIENT : Quota.Scope.PREFIX,
                 isForClient ? "a" : any(List.of("MUTEX", "LATCH", "S")),
                 any(resources),
-                oneIn(2) ? Quota.UNLIMITED : 1 + chance.nextInt(6));
+                oneIn(3) ? 2 + chance.nextInt(8) : Quota.UNLIMITED);
     }
 
     /** Now and then a name of another kind. */
