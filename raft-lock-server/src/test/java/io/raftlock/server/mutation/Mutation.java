@@ -141,7 +141,7 @@ public enum Mutation {
     A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL("simulation/SimHold", "evict();", ""),
     A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE("simulation/SimHold", " || !session.isUsable()", ""),
     SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY(
-            "lock/Recalls", "lock.grantOf(claim)", "lock.oldestGrant()"),
+            "lock/Recalls", "null : lock.grantOf(claim)", "null : lock.oldestGrant()"),
     SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
             "lock/LockStateMachine", ".value() + outcomes.size();", ".value() + 1;"),
     A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " || lock.waiterCount() > 0", ""),
