@@ -141,7 +141,7 @@ final class Claims {
 
     /** Ends the holds of a lock whose deadline has passed, as many as the entry has room for. */
     void expireOverdue(LogPosition at, LockName name) {
-        if (!locks.deadlines().hasOverdue(clockMillis)) {
+        if (!locks.totals().deadlines().hasOverdue(clockMillis)) {
             return;
         }
         Grant hold = firstExpired(name);

@@ -70,7 +70,7 @@ public final class Inventory {
      * @return whether these were all
      */
     public boolean awaited(Predicate<LockName> isWanted, int parties, Predicate<LockSummary> page) {
-        Collection<LockName> awaited = locks.queues().awaited();
+        Collection<LockName> awaited = locks.totals().queues().awaited();
         return awaited.stream()
                         .limit(MAX_VISITED)
                         .filter(isWanted)
@@ -104,7 +104,7 @@ public final class Inventory {
     public Optional<String> stored(String afterName, Predicate<StoredEntry> page) {
         String last = afterName;
         int visited = 0;
-        for (List<StoredEntry> ofName : locks.stored().after(afterName)) {
+        for (List<StoredEntry> ofName : locks.totals().stored().after(afterName)) {
             visited++;
             if (visited > MAX_VISITED || !ofName.stream().allMatch(page)) {
                 return Optional.of(last);
@@ -115,7 +115,7 @@ public final class Inventory {
     }
 
     public int storedCount(StoredEntry.Kind kind) {
-        return locks.stored().count(kind);
+        return locks.totals().stored().count(kind);
     }
 
     /** Returns how many permits a lock has that is in use. */

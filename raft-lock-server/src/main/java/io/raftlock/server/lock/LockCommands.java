@@ -12,6 +12,7 @@ import java.util.List;
 /** Carries out what clients ask of locks. Owned by the state machine. */
 final class LockCommands {
     private final Locks locks;
+    private final Availability availability;
     private final Recalls recalls;
     private final Quotas quotas;
     private final Claims claims;
@@ -33,6 +34,7 @@ final class LockCommands {
             SetPassing passing,
             Rules rules) {
         this.locks = locks;
+        availability = new Availability(locks);
         this.recalls = recalls;
         this.quotas = quotas;
         this.claims = claims;
@@ -117,11 +119,11 @@ final class LockCommands {
         if (overQuota != null) {
             return overQuota;
         }
-        if (locks.isUncontended(claim)) {
+        if (availability.isUncontended(claim)) {
             return grantAtOnce(at, session, claim);
         }
         recalls.recall(acquire.lock(), notices);
-        ErrorCode objection = locks.objectionTo(claim);
+        ErrorCode objection = availability.objectionTo(claim);
         if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             objection = stored.objectionToLatch(claim.name(), acquire.lock().mode().limit());
         }
@@ -132,7 +134,8 @@ final class LockCommands {
         if (oversized != null) {
             return oversized;
         }
-        if (locks.admits(claim) || (rules.letsHoldersPassSets() && passing.passes(at, claim))) {
+        if (availability.admits(claim)
+                || (rules.letsHoldersPassSets() && passing.passes(at, claim))) {
             return grantAtOnce(at, session, claim);
         }
         return waitFor(session, claim, acquire.queue());
@@ -149,7 +152,7 @@ final class LockCommands {
         if (!queue) {
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
         }
-        if (locks.isFull(claim)) {
+        if (availability.isFull(claim)) {
             return new Outcome.Refused(ErrorCode.QUEUE_FULL);
         }
         Outcome overQuota = quotas.objectionToWait(session, claim);

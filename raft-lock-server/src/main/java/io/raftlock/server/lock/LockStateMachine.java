@@ -24,6 +24,7 @@ public final class LockStateMachine {
     private final WorkBudget budget;
     private final Sessions sessions;
     private final Locks locks;
+    private final Availability availability;
     private final Recalls recalls;
     private final Waits waits;
     private final SetPassing passing;
@@ -63,6 +64,7 @@ public final class LockStateMachine {
         ClientUsage clients = new ClientUsage(footprint);
         sessions = new Sessions(clients, footprint);
         locks = new Locks(capacity, rules, clients, footprint);
+        availability = new Availability(locks);
         recalls = new Recalls(sessions, locks, rules);
         quotas = new Quotas(from.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epochBase);
@@ -258,12 +260,12 @@ public final class LockStateMachine {
 
     /** Returns how many of the held locks are cached. */
     public int cachedCount() {
-        return locks.cachedCount();
+        return locks.totals().cachedCount();
     }
 
     /** Returns how many wait for the lock that most wait for. */
     public int longestQueue() {
-        return locks.queues().longest();
+        return locks.totals().queues().longest();
     }
 
     /** Returns an estimate of the heap that the state takes. */
@@ -302,13 +304,13 @@ public final class LockStateMachine {
     }
 
     public int waiterCount() {
-        return locks.waiterCount();
+        return locks.totals().waiterCount();
     }
 
     /** Whether anything ends by the cluster clock, so that an idle log needs stamps. */
     public boolean hasDeadlines() {
-        return !locks.deadlines().isEmpty()
-                || locks.stored().hasDeadlines()
+        return !locks.totals().deadlines().isEmpty()
+                || locks.totals().stored().hasDeadlines()
                 || sessions.haveCheckpoints()
                 || isInGracePeriod();
     }
@@ -316,7 +318,7 @@ public final class LockStateMachine {
     /** Whether a {@link Command.Stamp} at that time would have work to do. */
     public boolean hasDeferredWork(long clockMillis) {
         return !locks.deferred().isEmpty()
-                || locks.stored().firstExpired(clockMillis) != null
+                || locks.totals().stored().firstExpired(clockMillis) != null
                 || (rules.letsHoldersPassSets() && passing.isReviewDue(clockMillis));
     }
 
@@ -339,7 +341,7 @@ public final class LockStateMachine {
 
     /** Returns commands that end holds whose deadline has passed, up to the limit. */
     public List<Command.ExpireHold> overdueHolds(long clockMillis, int limit) {
-        return locks.deadlines().overdue(clockMillis, limit);
+        return locks.totals().deadlines().overdue(clockMillis, limit);
     }
 
     /** Returns the position of the session's last command, or empty if it is not open. */
@@ -399,8 +401,8 @@ public final class LockStateMachine {
     public boolean wouldQueue(Command.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
         return acquire.queue()
-                && locks.objectionTo(claim) == null
-                && !locks.admits(claim)
+                && availability.objectionTo(claim) == null
+                && !availability.admits(claim)
                 && recalls.cachedHolds(acquire.lock()).isEmpty();
     }
 

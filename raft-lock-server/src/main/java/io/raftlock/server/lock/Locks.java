@@ -1,10 +1,8 @@
 package io.raftlock.server.lock;
 
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.Quota;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +24,10 @@ import java.util.TreeSet;
 final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
     private final LockChunks inOrder = new LockChunks();
-    private final HoldDeadlines deadlines = new HoldDeadlines();
-    private final PrefixUsage prefixes = new PrefixUsage();
-    private final QueueLengths queues = new QueueLengths();
     private final SetPasses passes = new SetPasses(this);
-    private final StoredIndex stored;
+    private final LockTotals totals;
     private final SemaphoreLimits limits;
     private final Latches latches;
-    private final Footprint footprint;
     private final Rules rules;
 
     /** Mutexes that are free although several wait, since the first is a set that is blocked. */
@@ -46,8 +40,6 @@ final class Locks {
     private final LinkedHashSet<LockName> deferred = new LinkedHashSet<>();
 
     private int free;
-    private int cached;
-    private int waiters;
 
     /** Rises with each snapshot; see {@link FairQueue}. */
     private long generation;
@@ -60,8 +52,8 @@ final class Locks {
 
     Locks(Capacity capacity, Rules rules, ClientUsage clients, Footprint footprint) {
         this.rules = rules;
-        this.footprint = footprint;
-        stored = new StoredIndex(clients, prefixes, footprint);
+        totals = new LockTotals(clients, footprint);
+        StoredIndex stored = totals.stored();
         limits = new SemaphoreLimits(capacity.semaphores(), stored);
         latches =
                 new Latches(
@@ -74,37 +66,17 @@ final class Locks {
         return byName.size() - free;
     }
 
-    int waiterCount() {
-        return waiters;
-    }
-
-    int cachedCount() {
-        return cached;
-    }
-
-    QueueLengths queues() {
-        return queues;
-    }
-
-    PrefixUsage prefixes() {
-        return prefixes;
+    LockTotals totals() {
+        return totals;
     }
 
     void countUnder(String prefix) {
-        prefixes.watch(prefix, byName.values(), stored);
+        totals.prefixes().watch(prefix, byName.values(), totals.stored());
     }
 
     /** See {@link LockChunks#copyAfter}. */
     int copyAfter(long sequence, Lock[] next) {
         return inOrder.copyAfter(sequence, next);
-    }
-
-    HoldDeadlines deadlines() {
-        return deadlines;
-    }
-
-    StoredIndex stored() {
-        return stored;
     }
 
     SetPasses passes() {
@@ -180,8 +152,6 @@ final class Locks {
         return get(claim.name()).grantOf(claim);
     }
 
-    // -- what a new claim can have
-
     /** Returns an equal request that keeps no second copy of the name of a lock in use. */
     LockRequest sharingName(LockRequest request) {
         Lock lock = byName.get(request.name());
@@ -201,54 +171,11 @@ final class Locks {
         return lock == null ? name : lock.name();
     }
 
-    /** Returns why the claim can neither hold its locks nor wait for them, or null if it can. */
-    @Nullable ErrorCode objectionTo(Claim claim) {
-        for (LockName name : claim.names()) {
-            Lock lock = byName.get(name);
-            if (latches.has(name) && claim.lock().mode().kind() != LockMode.Kind.LATCH) {
-                return ErrorCode.WRONG_KIND;
-            }
-            ErrorCode objection = lock == null ? null : lock.objectionTo(claim, limits.has(name));
-            if (objection != null) {
-                return objection;
-            }
-        }
-        return null;
-    }
-
-    /** Whether the claim is for one mutex whose name is not in use, as most are. */
-    boolean isUncontended(Claim claim) {
-        LockRequest wanted = claim.lock();
-        return wanted.mode().kind() == LockMode.Kind.MUTEX
-                && !wanted.isSet()
-                && !byName.containsKey(wanted.name())
-                && !latches.has(wanted.name());
-    }
-
-    /** Whether the claim can hold all its locks now. */
-    boolean admits(Claim claim) {
-        LockMode mode = claim.lock().mode();
-        for (LockName name : claim.names()) {
-            Lock lock = byName.get(name);
-            if (lock == null ? mode.permits() > limitOf(name, mode) : !lock.admits(claim)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Whether nobody else may wait for one of the claim's locks. */
-    boolean isFull(Claim claim) {
-        return claim.names().stream()
-                .map(byName::get)
-                .anyMatch(lock -> lock != null && lock.isFull());
-    }
-
     // -- changes
 
     /** Adds the hold of a claim that did not wait. */
     void add(Grant grant) {
-        holdBegan(grant);
+        totals.holdBegan(grant);
         for (LockName name : grant.claim().names()) {
             Lock lock = byName.get(name);
             if (lock != null) {
@@ -277,8 +204,7 @@ final class Locks {
     }
 
     private void count(Lock lock, int more) {
-        prefixes.add(lock.name(), Quota.Resource.LOCKS, more);
-        footprint.add(more * Footprint.ofLock(lock));
+        totals.addLocks(lock, more);
         if (lock.kind() == LockMode.Kind.LATCH) {
             latches.pinChanged(lock.name());
         }
@@ -289,24 +215,6 @@ final class Locks {
             keptFree.add(lock.name());
         } else if (!keptFree.isEmpty()) {
             keptFree.remove(lock.name());
-        }
-    }
-
-    private void holdBegan(Grant hold) {
-        deadlines.add(hold);
-        cached += hold.isCached() ? 1 : 0;
-        footprint.add(Footprint.ofHold(hold));
-        if (hold.isReservation()) {
-            stored.add(hold.toEntry());
-        }
-    }
-
-    private void holdEnded(Grant hold) {
-        deadlines.remove(hold);
-        cached -= hold.isCached() ? 1 : 0;
-        footprint.add(-Footprint.ofHold(hold));
-        if (hold.isReservation()) {
-            stored.remove(hold.toEntry());
         }
     }
 
@@ -326,8 +234,8 @@ final class Locks {
      * Replaces a hold: by one with another deadline, by a reservation, or a reservation by a hold.
      */
     void replace(Grant before, Grant after) {
-        holdEnded(before);
-        holdBegan(after);
+        totals.holdEnded(before);
+        totals.holdBegan(after);
         for (LockName name : before.claim().names()) {
             Lock lock = get(name);
             replace(lock, lock.hold(after, generation));
@@ -347,7 +255,7 @@ final class Locks {
             replace(lock, longer);
             position = Math.max(position, lock.isUpgrade(claim) ? 1 : longer.waiterCount());
         }
-        waitBegan(claim);
+        totals.waitBegan(claim, this::sharedName);
         noteBlocked(claim);
         return position;
     }
@@ -361,23 +269,9 @@ final class Locks {
         waitEnded(claim);
     }
 
-    private void waitBegan(Claim claim) {
-        waiters++;
-        footprint.add(Footprint.ofWait(claim));
-        for (LockName name : claim.names()) {
-            footprint.add(queues.joined(sharedName(name)) ? Footprint.QUEUE_BYTES : 0);
-            prefixes.add(name, Quota.Resource.WAITERS, 1);
-        }
-    }
-
     private void waitEnded(Claim claim) {
-        waiters--;
+        totals.waitEnded(claim);
         passes.waitEnded(claim);
-        footprint.add(-Footprint.ofWait(claim));
-        for (LockName name : claim.names()) {
-            footprint.add(queues.left(name) ? -Footprint.QUEUE_BYTES : 0);
-            prefixes.add(name, Quota.Resource.WAITERS, -1);
-        }
     }
 
     private void noteBlocked(Claim waiter) {
@@ -398,7 +292,7 @@ final class Locks {
         if (ended == null) {
             throw new IllegalStateException("invariant broken: only a holder passes a lock on");
         }
-        holdEnded(ended);
+        totals.holdEnded(ended);
         for (LockName name : claim.names()) {
             Lock lock = get(name);
             settle(lock, lock.release(claim, generation), admission);
@@ -437,7 +331,7 @@ final class Locks {
                 break;
             }
             waitEnded(next);
-            holdBegan(granted);
+            totals.holdBegan(granted);
             now = now.dequeue(next, generation).hold(granted, generation);
             holdElsewhere(granted, now.name());
         }
@@ -495,13 +389,13 @@ final class Locks {
         for (Grant hold : saved.holds()) {
             lock = lock.hold(hold, generation);
             if (isCounted(hold.claim(), saved.name())) {
-                holdBegan(hold);
+                totals.holdBegan(hold);
             }
         }
         for (Claim waiter : saved.waiters()) {
             lock = lock.enqueue(waiter, generation);
             if (isCounted(waiter, saved.name())) {
-                waitBegan(waiter);
+                totals.waitBegan(waiter, this::sharedName);
             }
         }
         add(lock);

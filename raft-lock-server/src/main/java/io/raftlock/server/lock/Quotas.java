@@ -44,7 +44,7 @@ public final class Quotas {
     public int used(Quota quota) {
         Usage usage =
                 isForPrefix(quota)
-                        ? locks.prefixes().find(quota.name())
+                        ? locks.totals().prefixes().find(quota.name())
                         : sessions.usageOf(quota.name());
         return usage == null ? 0 : usage.of(quota.resource());
     }
@@ -73,7 +73,7 @@ public final class Quotas {
         if (all.stream().anyMatch(each -> isForPrefix(each) && each.name().equals(quota.name()))) {
             locks.countUnder(quota.name());
         } else {
-            locks.prefixes().forget(quota.name());
+            locks.totals().prefixes().forget(quota.name());
         }
         return new Outcome.Done();
     }
@@ -117,7 +117,7 @@ public final class Quotas {
         LinkedHashMap<String, Integer> more = new LinkedHashMap<>();
         for (LockName name : names) {
             if (addsToPrefix.test(name)) {
-                for (Usage usage : locks.prefixes().of(name)) {
+                for (Usage usage : locks.totals().prefixes().of(name)) {
                     Outcome objection =
                             objection(
                                     Quota.Scope.PREFIX,

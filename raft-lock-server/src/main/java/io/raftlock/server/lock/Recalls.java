@@ -55,7 +55,7 @@ final class Recalls {
 
     /** Returns the cached holds that are in the way of a request. */
     List<Grant> cachedHolds(LockRequest wanted) {
-        if (locks.cachedCount() == 0) {
+        if (locks.totals().cachedCount() == 0) {
             return List.of();
         }
         List<Grant> cached = new ArrayList<>();

@@ -238,7 +238,7 @@ final class StoredCommands {
 
     /** Ends what is stored under the name if its lifetime is over. */
     void expire(LogPosition at, LockName name) {
-        if (!locks.stored().hasDeadlines()) {
+        if (!locks.totals().stored().hasDeadlines()) {
             return;
         }
         LatchRecord latch = latches.find(name);
@@ -253,10 +253,10 @@ final class StoredCommands {
 
     /** Ends entries whose lifetime is over, as many as the entry has room for. */
     void expireSome(LogPosition at, WorkBudget budget) {
-        StoredEntry next = locks.stored().firstExpired(claims.clockMillis());
+        StoredEntry next = locks.totals().stored().firstExpired(claims.clockMillis());
         while (next != null && budget.change(1)) {
             expire(at, next.name());
-            next = locks.stored().firstExpired(claims.clockMillis());
+            next = locks.totals().stored().firstExpired(claims.clockMillis());
         }
     }
 

@@ -61,7 +61,7 @@ class LocksPropertyTest {
         snapshots.add(new Taken(snapshot, now));
         assertThat(snapshot).isEqualTo(now);
         assertThat(locks.heldCount()).isEqualTo(now.size());
-        assertThat(locks.waiterCount())
+        assertThat(locks.totals().waiterCount())
                 .isEqualTo(now.stream().mapToInt(lock -> lock.waiters().size()).sum());
     }
 

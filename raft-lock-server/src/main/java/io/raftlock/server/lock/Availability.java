@@ -1,0 +1,61 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+
+import org.jspecify.annotations.Nullable;
+
+/** Says what a new claim can have of the locks as they are. */
+final class Availability {
+    private final Locks locks;
+
+    Availability(Locks locks) {
+        this.locks = locks;
+    }
+
+    /** Returns why the claim can neither hold its locks nor wait for them, or null if it can. */
+    @Nullable ErrorCode objectionTo(Claim claim) {
+        for (LockName name : claim.names()) {
+            Lock lock = locks.find(name);
+            if (locks.latches().has(name) && claim.lock().mode().kind() != LockMode.Kind.LATCH) {
+                return ErrorCode.WRONG_KIND;
+            }
+            ErrorCode objection =
+                    lock == null ? null : lock.objectionTo(claim, locks.limits().has(name));
+            if (objection != null) {
+                return objection;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the claim is for one mutex whose name is not in use, as most are. */
+    boolean isUncontended(Claim claim) {
+        LockRequest wanted = claim.lock();
+        return wanted.mode().kind() == LockMode.Kind.MUTEX
+                && !wanted.isSet()
+                && locks.find(wanted.name()) == null
+                && !locks.latches().has(wanted.name());
+    }
+
+    /** Whether the claim can hold all its locks now. */
+    boolean admits(Claim claim) {
+        LockMode mode = claim.lock().mode();
+        for (LockName name : claim.names()) {
+            Lock lock = locks.find(name);
+            if (lock == null ? mode.permits() > locks.limitOf(name, mode) : !lock.admits(claim)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether nobody else may wait for one of the claim's locks. */
+    boolean isFull(Claim claim) {
+        return claim.names().stream()
+                .map(locks::find)
+                .anyMatch(lock -> lock != null && lock.isFull());
+    }
+}
