@@ -95,7 +95,7 @@
             <configuration>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <includeArtifactIds>raft-lock-server</includeArtifactIds>
-              <includes>io/raftlock/server/format/**,io/raftlock/server/lock/**,io/raftlock/server/log/**,io/raftlock/server/memory/**,io/raftlock/server/net/**,io/raftlock/server/session/**,io/raftlock/server/wire/**</includes>
+              <includes>io/raftlock/server/format/**,io/raftlock/server/lock/**,io/raftlock/server/log/**,io/raftlock/server/memory/**,io/raftlock/server/net/**,io/raftlock/server/session/**,io/raftlock/server/tls/**,io/raftlock/server/wire/**</includes>
             </configuration>
           </execution>
         </executions>
