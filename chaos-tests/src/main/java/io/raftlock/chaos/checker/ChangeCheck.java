@@ -58,7 +58,7 @@ final class ChangeCheck extends Check {
         for (NumberedCommand request : evidence.ledger().requests()) {
             if (request.applications().stream().anyMatch(each -> isDone(each.outcome()))) {
                 String client = clientOf(request, evidence.ledger());
-                if (request.command() instanceof Command.CountDown down) {
+                if (request.command() instanceof Command.CountDown down && down.by() > 0) {
                     count(counts, new Change(client, down.name().value(), 0)).logged++;
                 } else if (request.command() instanceof Command.ResizeSemaphore resize) {
                     String name = resize.name().value();

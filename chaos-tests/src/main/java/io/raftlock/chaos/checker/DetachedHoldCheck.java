@@ -3,6 +3,7 @@ package io.raftlock.chaos.checker;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.NumberedCommand;
 import io.raftlock.server.lock.Command;
 
@@ -14,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The first attempt to take up a detached hold succeeds if its time is not over, and no other one
- * does. That nobody else gets the lock meanwhile follows from invariant 11, since the client that
- * detached the hold goes on believing that the lock is taken.
+ * does. An attempt that was cancelled does not count. That nobody else gets the lock meanwhile
+ * follows from invariant 11, since the client that detached the hold goes on believing that the
+ * lock is taken.
  */
 final class DetachedHoldCheck extends Check {
     /** By how much the clocks of nodes may be faster than that of the history. */
@@ -46,7 +48,7 @@ final class DetachedHoldCheck extends Check {
                 findings.examined();
                 List<Operation> earlier = attempts.computeIfAbsent(hold, any -> new ArrayList<>());
                 long until = untilNanos.getOrDefault(hold, 0L);
-                if (earlier.isEmpty()
+                if (earlier.stream().allMatch(each -> isUndoneBefore(each, call, evidence))
                         && isRefused(call)
                         && call.returnedNanos() < until
                         && !clocks.ofNodesWereUnreliable(call.invokedNanos(), until)) {
@@ -71,6 +73,21 @@ final class DetachedHoldCheck extends Check {
             }
         }
         return reservedMillis;
+    }
+
+    /** Whether an attempt was cancelled, and so restored the reservation, before the next one. */
+    private static boolean isUndoneBefore(Operation attempt, Operation next, Evidence evidence) {
+        long asked =
+                evidence.ledger().acquiresOf(next.call()).stream()
+                        .mapToLong(request -> request.first().position())
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+        return evidence.holdsOf(attempt).stream()
+                .anyMatch(
+                        held ->
+                                held.how() == EndReason.CANCELLED
+                                        && held.granted() > evidence.ledger().format6At()
+                                        && held.ended() < asked);
     }
 
     /** A call that got no answer in time fails as well. */

@@ -25,6 +25,14 @@ final class ExactlyOnceCheck extends Check {
     /** Kind of the events in which clients report unequal answers to retries. */
     private static final String UNEQUAL = "retry";
 
+    /** The refusals with which the cluster ends a wait. */
+    private static final Set<ErrorCode> ENDS_OF_WAITS =
+            Set.of(
+                    ErrorCode.TOO_MANY_PERMITS,
+                    ErrorCode.NOT_HOLDER,
+                    ErrorCode.DEADLOCK,
+                    ErrorCode.DENIED);
+
     ExactlyOnceCheck() {
         super(
                 6,
@@ -80,7 +88,11 @@ final class ExactlyOnceCheck extends Check {
             return true;
         }
         boolean claimed = before instanceof Outcome.Queued || before instanceof Outcome.Granted;
-        return (before instanceof Outcome.Queued && after instanceof Outcome.Granted)
+        boolean endsWait =
+                after instanceof Outcome.Granted
+                        || (after instanceof Outcome.Refused refused
+                                && ENDS_OF_WAITS.contains(refused.code()));
+        return (before instanceof Outcome.Queued && endsWait)
                 || (claimed && isRefused(after, ErrorCode.CANCELLED));
     }
 

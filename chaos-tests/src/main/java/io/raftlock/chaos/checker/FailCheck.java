@@ -6,13 +6,15 @@ import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
+import io.raftlock.protocol.ErrorCode;
 
 import java.util.HashSet;
 import java.util.Set;
 
 /**
  * A call that certainly failed has no lasting effect. An abandoned wait may be granted late. Then
- * its client must return the lock unused, or its session must end.
+ * its client must return the lock unused, or its session must end. A call may be told that it asks
+ * for too many permits only if the log says so.
  */
 final class FailCheck extends Check {
     FailCheck() {
@@ -40,6 +42,7 @@ final class FailCheck extends Check {
         for (Operation call : evidence.history().operations()) {
             if (call.result() == Result.FAIL && call.isAcquire()) {
                 findings.examined();
+                checkOversized(call, evidence, findings);
                 evidence.holdsOf(call)
                         .forEach(
                                 held -> {
@@ -56,6 +59,17 @@ final class FailCheck extends Check {
                     checkNotReleased(call, evidence, findings);
                 }
             }
+        }
+    }
+
+    private static void checkOversized(Operation call, Evidence evidence, Findings findings) {
+        if (call.detail().equals(ErrorCode.TOO_MANY_PERMITS.name())
+                && !evidence.ledger().isOversized(call.call())) {
+            findings.add(
+                    "%s was told that it asks for too many permits, but the log has no such refusal"
+                            .formatted(call),
+                    call.returnedNanos(),
+                    call.call());
         }
     }
 

@@ -40,14 +40,16 @@ final class LatchCheck extends Check {
                         });
     }
 
-    /** Returns the number from which each latch is counted down. */
+    /** Returns the number from which each latch is counted down. A read does not fix it. */
     private static Map<String, Integer> counts(Ledger ledger) {
         Map<String, Integer> counts = new HashMap<>();
+        Map<String, Integer> read = new HashMap<>();
         for (NumberedCommand request : ledger.requests()) {
             if (request.command() instanceof Command.CountDown down) {
-                counts.putIfAbsent(down.name().value(), down.count());
+                (down.by() > 0 ? counts : read).putIfAbsent(down.name().value(), down.count());
             }
         }
+        read.forEach(counts::putIfAbsent);
         return counts;
     }
 

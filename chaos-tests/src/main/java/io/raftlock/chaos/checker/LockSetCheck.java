@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.Ledger;
 import io.raftlock.chaos.ledger.LoggedHold;
@@ -11,11 +12,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * A claim for several locks is granted when it is the first in the queue of each and all are free,
- * neither earlier nor later. Checked position by position.
+ * neither earlier nor later. The exceptions are {@link SetPasses} and {@link Deferrals}. Checked
+ * position by position.
  */
 final class LockSetCheck extends Check {
     LockSetCheck() {
@@ -29,7 +32,12 @@ final class LockSetCheck extends Check {
     @Override
     void run(Evidence evidence, Findings findings) {
         Ledger ledger = evidence.ledger();
-        check(inSets(ledger.holds(), ledger), inSets(ledger.waits(), ledger), findings);
+        check(
+                inSets(ledger.holds(), ledger),
+                inSets(ledger.waits(), ledger),
+                SetPasses.of(ledger),
+                ledger.deferrals(),
+                findings);
     }
 
     /** Returns what concerns locks that are acquired together with others. */
@@ -53,7 +61,12 @@ final class LockSetCheck extends Check {
         }
     }
 
-    static void check(List<LoggedHold> holds, List<LoggedWait> waits, Findings findings) {
+    static void check(
+            List<LoggedHold> holds,
+            List<LoggedWait> waits,
+            Set<Claim> passes,
+            Deferrals deferrals,
+            Findings findings) {
         findings.examined(holds.size() + waits.size());
         TreeMap<Long, Step> steps = new TreeMap<>();
         for (LoggedHold hold : holds) {
@@ -64,22 +77,30 @@ final class LockSetCheck extends Check {
             step(steps, wait.enqueued()).enqueued.add(wait);
             step(steps, wait.ended()).left.add(wait);
         }
+        deferrals.ends().forEach(position -> step(steps, position));
         steps.remove(LoggedHold.NOT_ENDED);
         List<LoggedHold> held = new ArrayList<>();
         List<LoggedWait> waiting = new ArrayList<>();
-        for (Step step : steps.values()) {
+        for (Map.Entry<Long, Step> each : steps.entrySet()) {
+            long position = each.getKey();
+            Step step = each.getValue();
             held.removeAll(step.ended);
             waiting.removeAll(step.left);
             for (LoggedHold next : step.granted) {
                 // Who waited is behind those that began to wait before: invariant 13.
                 boolean waited = step.left.stream().anyMatch(w -> w.claim().equals(next.claim()));
-                if (!waited && step.ended.stream().noneMatch(LockSetCheck::isTakenUp)) {
+                boolean staysTaken =
+                        next.isReservation()
+                                || step.ended.stream().anyMatch(LockSetCheck::isTakenUp);
+                if (!waited && !staysTaken && !passes.contains(next.claim())) {
                     checkOvertaking(next, waiting, findings);
                 }
                 held.add(next);
             }
             waiting.addAll(step.enqueued);
-            checkAllHaveToWait(held, waiting, findings);
+            if (deferrals.dueAt(position) == position) {
+                checkAllHaveToWait(held, waiting, findings);
+            }
         }
     }
 

@@ -31,14 +31,24 @@ final class LogExclusionCheck extends Check {
             open.removeIf(earlier -> earlier.ended() <= held.granted());
             List<Claim> others = open.stream().map(LoggedHold::claim).toList();
             if (!sharing.fits(held.claim(), others, held.granted())) {
-                LoggedHold first = open.get(0);
-                findings.add(
-                        "the %s begins within the %s".formatted(held, first),
-                        Violation.NO_TIME,
-                        held.call(),
-                        first.call());
+                report(held, open, findings);
             }
             open.add(held);
+        }
+    }
+
+    private static void report(LoggedHold held, List<LoggedHold> open, Findings findings) {
+        if (open.isEmpty()) {
+            findings.add(
+                    "the %s begins although there is no room for it".formatted(held),
+                    Violation.NO_TIME,
+                    held.call());
+        } else {
+            findings.add(
+                    "the %s begins within the %s".formatted(held, open.get(0)),
+                    Violation.NO_TIME,
+                    held.call(),
+                    open.get(0).call());
         }
     }
 }

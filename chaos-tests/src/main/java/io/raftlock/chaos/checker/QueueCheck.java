@@ -1,16 +1,22 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
+import io.raftlock.server.lock.Claim;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
-/** Waiters get a lock in the order of the log, and no client waits for a free lock. */
+/**
+ * Waiters get a lock in the order of the log, but for {@link SetPasses}, and no client waits for a
+ * free lock.
+ */
 final class QueueCheck extends Check {
     QueueCheck() {
         super(
@@ -23,6 +29,8 @@ final class QueueCheck extends Check {
     @Override
     void run(Evidence evidence, Findings findings) {
         Map<String, List<LoggedHold>> holds = evidence.ledger().holds();
+        Deferrals deferrals = evidence.ledger().deferrals();
+        Set<Claim> passes = SetPasses.of(evidence.ledger());
         evidence.ledger()
                 .waits()
                 .forEach(
@@ -30,22 +38,23 @@ final class QueueCheck extends Check {
                             findings.examined(waits.size());
                             List<LoggedHold> ofLock = holds.getOrDefault(lock, List.of());
                             if (evidence.ledger().isShared(lock)) {
-                                new SharedQueue(evidence.ledger().sharing(), findings)
+                                new SharedQueue(evidence.ledger().sharing(), deferrals, findings)
                                         .check(lock, ofLock, waits);
                             } else {
-                                checkOrder(waits, findings);
+                                checkOrder(waits, passes, findings);
                             }
                             if (evidence.ledger().isPlain(lock)) {
-                                checkWakeUps(waits, ofLock, findings);
+                                checkWakeUps(waits, ofLock, deferrals, findings);
                             }
                         });
     }
 
-    static void checkOrder(List<LoggedWait> inOrder, Findings findings) {
+    static void checkOrder(List<LoggedWait> inOrder, Set<Claim> passes, Findings findings) {
         LoggedWait longest = null;
         for (LoggedWait wait : inOrder) {
             if (longest != null
                     && wait.how() == EndReason.GRANTED
+                    && !passes.contains(wait.claim())
                     && longest.ended() > wait.ended()) {
                 report("the %s was granted before the earlier %s", wait, longest, findings);
             }
@@ -59,18 +68,23 @@ final class QueueCheck extends Check {
         findings.add(text.formatted(one, two), Violation.NO_TIME, one.call(), two.call());
     }
 
-    /** If a hold ends and none begins at the same position, the queue must be empty. */
-    static void checkWakeUps(List<LoggedWait> waits, List<LoggedHold> holds, Findings findings) {
-        Set<Long> granted = new HashSet<>();
+    /** If a hold ends and none begins by the time that a grant is due, the queue must be empty. */
+    static void checkWakeUps(
+            List<LoggedWait> waits,
+            List<LoggedHold> holds,
+            Deferrals deferrals,
+            Findings findings) {
+        NavigableSet<Long> granted = new TreeSet<>();
         holds.forEach(held -> granted.add(held.granted()));
         long[] enqueued = waits.stream().mapToLong(LoggedWait::enqueued).toArray();
         LoggedWait[] longest = longestUpTo(waits);
         for (LoggedHold held : holds) {
             int before = countBelow(enqueued, held.ended());
+            long due = deferrals.dueAt(held.ended());
             if (held.how() != EndReason.NONE
-                    && !granted.contains(held.ended())
+                    && granted.subSet(held.ended(), true, due, true).isEmpty()
                     && before > 0
-                    && longest[before - 1].ended() > held.ended()) {
+                    && longest[before - 1].ended() > due) {
                 findings.add(
                         "the %s ended at %d, and the lock stayed free despite the %s"
                                 .formatted(held, held.ended(), longest[before - 1]),

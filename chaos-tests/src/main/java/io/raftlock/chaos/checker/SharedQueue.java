@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
 import io.raftlock.chaos.ledger.Sharing;
@@ -16,16 +17,19 @@ import java.util.TreeMap;
 /**
  * Checks the queue of a lock that can be shared, position by position: nobody overtakes those that
  * wait, and not all of them could have the lock. An owner that holds the lock already may go first,
- * as a reader does that becomes the writer. Its waits are not compared with others.
+ * as a reader does that becomes the writer. Its waits are not compared with others. A waiter that
+ * fits may wait only while grants are deferred.
  */
 final class SharedQueue {
     private final Sharing sharing;
+    private final Deferrals deferrals;
     private final Findings findings;
     private final List<LoggedHold> held = new ArrayList<>();
     private final List<LoggedWait> waiting = new ArrayList<>();
     private final Set<LoggedWait> upgrades = new HashSet<>();
 
-    SharedQueue(Sharing sharing, Findings findings) {
+    SharedQueue(Sharing sharing, Deferrals deferrals, Findings findings) {
+        this.deferrals = deferrals;
         this.sharing = sharing;
         this.findings = findings;
     }
@@ -50,6 +54,7 @@ final class SharedQueue {
             step(steps, hold.ended());
         }
         sharing.changes(lock).forEach(position -> step(steps, position));
+        deferrals.ends().forEach(position -> step(steps, position));
         steps.remove(LoggedHold.NOT_ENDED);
         steps.forEach((position, step) -> check(position, step, asked));
     }
@@ -74,7 +79,9 @@ final class SharedQueue {
             }
             waiting.add(wait);
         }
-        checkSomebodyHasToWait(position);
+        if (deferrals.dueAt(position) == position) {
+            checkSomebodyHasToWait(position);
+        }
     }
 
     private static boolean hasOwnerOf(Claim claim, List<LoggedHold> holds) {
@@ -96,7 +103,8 @@ final class SharedQueue {
     private void checkSomebodyHasToWait(long position) {
         List<Claim> holders = held.stream().map(LoggedHold::claim).toList();
         boolean allFit =
-                waiting.stream().allMatch(wait -> sharing.fits(wait.claim(), holders, position));
+                waiting.stream()
+                        .allMatch(wait -> sharing.fitsAfter(wait.claim(), holders, position));
         if (!waiting.isEmpty() && allFit) {
             LoggedWait first = waiting.get(0);
             findings.add(

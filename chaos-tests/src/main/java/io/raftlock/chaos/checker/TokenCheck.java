@@ -2,6 +2,7 @@ package io.raftlock.chaos.checker;
 
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 
 import java.util.Comparator;
@@ -39,8 +40,22 @@ final class TokenCheck extends Check {
 
     static void checkLog(List<LoggedHold> inOrder, Findings findings) {
         long highest = 0;
+        long lastWanted = 0;
         for (LoggedHold held : inOrder) {
             findings.examined();
+            if (held.isReservation()) {
+                // It keeps the token of the last hold that was not cancelled.
+                if (held.token() != lastWanted) {
+                    findings.add(
+                            "the reservation of %s at %d has token %d, and not %d"
+                                    .formatted(
+                                            held.lock(), held.granted(), held.token(), lastWanted));
+                }
+                continue;
+            }
+            if (held.how() != EndReason.CANCELLED) {
+                lastWanted = held.token();
+            }
             if (held.token() != held.granted()) {
                 findings.add(
                         "the %s was granted at position %d".formatted(held, held.granted()),

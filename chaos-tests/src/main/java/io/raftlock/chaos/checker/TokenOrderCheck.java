@@ -20,8 +20,7 @@ final class TokenOrderCheck extends Check {
                 .byLock()
                 .forEach(
                         (lock, calls) -> {
-                            if (evidence.ledger().isPlain(lock)
-                                    && !evidence.ledger().isCached(lock)) {
+                            if (evidence.ledger().isSimpleMutex(lock)) {
                                 check(lock, calls, evidence, findings);
                             }
                         });

@@ -26,8 +26,7 @@ final class WglCheck extends Check {
         Comparator<Map.Entry<String, List<Operation>>> bySize =
                 Comparator.comparing(entry -> -entry.getValue().size());
         evidence.history().byLock().entrySet().stream()
-                .filter(entry -> evidence.ledger().isPlain(entry.getKey()))
-                .filter(entry -> !evidence.ledger().isCached(entry.getKey()))
+                .filter(entry -> evidence.ledger().isSimpleMutex(entry.getKey()))
                 .sorted(bySize.thenComparing(Map.Entry::getKey))
                 .limit(evidence.settings().wgl().locks())
                 .forEach(entry -> check(entry.getKey(), entry.getValue(), evidence, findings));

@@ -7,6 +7,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.SessionExpiredException;
+import io.raftlock.protocol.ErrorCode;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -38,6 +39,13 @@ record CallOutcome(Result result, String detail) {
      */
     static CallOutcome ofAcquire(Throwable thrown) {
         Throwable cause = unwrapped(thrown);
+        // The checks compare this with the log, so no other bad argument goes unnoticed.
+        return cause.getClass() == IllegalArgumentException.class
+                ? fail(ErrorCode.TOO_MANY_PERMITS.name())
+                : ofRequest(cause);
+    }
+
+    private static CallOutcome ofRequest(Throwable cause) {
         String name = cause.getClass().getSimpleName();
         if (cause instanceof LockRefusedException refused) {
             return fail(refused.code().name());
@@ -78,7 +86,7 @@ record CallOutcome(Result result, String detail) {
     static CallOutcome ofCommand(Throwable thrown) {
         return unwrapped(thrown) instanceof OutcomeUnknownException
                 ? info("unknown")
-                : ofAcquire(thrown);
+                : ofRequest(unwrapped(thrown));
     }
 
     /** A closed client throws exactly this class. */

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * own session.
  */
 final class ResizedPermits implements Workload {
-    /** Who wants more may have to wait for a resize, and so has a time limit. */
+    /** A call for more is refused, at once or while it waits, if the semaphore shrinks below it. */
     private static final int FEWEST = 2;
 
     private static final int MOST = 6;

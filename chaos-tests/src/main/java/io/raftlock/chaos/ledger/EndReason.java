@@ -12,5 +12,11 @@ public enum EndReason {
     SESSION_CLOSED,
     MAX_HOLD,
     /** A detached hold was taken up. */
-    TAKEN_UP
+    TAKEN_UP,
+    /** A wait was refused, since its semaphore no longer has as many permits. */
+    OVERSIZED,
+    /** A wait was refused for another reason. */
+    REFUSED,
+    /** An operator deleted a reservation. */
+    DELETED
 }

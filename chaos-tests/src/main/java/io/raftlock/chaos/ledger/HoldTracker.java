@@ -1,17 +1,25 @@
 package io.raftlock.chaos.ledger;
 
+import io.raftlock.chaos.ledger.Reservations.Reservation;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tracks all holds and waits during a replay. It records outcomes and does not decide who is next,
@@ -23,12 +31,37 @@ final class HoldTracker {
     /** The open holds of each lock. That of a set is there for each of its locks. */
     private final Map<String, List<LoggedHold>> holding = new HashMap<>();
 
-    private final Map<Asker, LoggedWait> waiting = new HashMap<>();
+    private final Map<Asker, LoggedWait> waiting = new LinkedHashMap<>();
+    private final Set<Claim> upgrades = new HashSet<>();
     private final Map<Long, Map<Long, Claim>> claims = new HashMap<>();
     private final List<LoggedHold> holds = new ArrayList<>();
     private final List<LoggedWait> waits = new ArrayList<>();
     private final List<String> anomalies = new ArrayList<>();
     private final Sharing sharing = new Sharing();
+    private final Reservations reservations = new Reservations();
+    private final Deferrals deferrals = new Deferrals();
+    private final Map<Claim, Long> detachedAt = new HashMap<>();
+    private long format6At = Long.MAX_VALUE;
+    private long clockMillis;
+
+    void beginEntry(long clockMillis) {
+        this.clockMillis = clockMillis;
+        deferrals.beginEntry();
+    }
+
+    long clockMillis() {
+        return clockMillis;
+    }
+
+    void formatRaised(int format, long position) {
+        if (format >= Snapshot.LIFETIMES_FORMAT) {
+            format6At = Math.min(format6At, position);
+        }
+    }
+
+    boolean isFormat6() {
+        return format6At != Long.MAX_VALUE;
+    }
 
     void granted(Claim claim, long token, long position) {
         start(claim, callOf(claim), token, position);
@@ -44,11 +77,21 @@ final class HoldTracker {
         for (String lock : held.locks()) {
             List<LoggedHold> others = holding.computeIfAbsent(lock, any -> new ArrayList<>(1));
             if (!sharing.fits(claim, others.stream().map(LoggedHold::claim).toList(), position)) {
-                anomalies.add("%s was granted within the %s".formatted(held, others.get(0)));
+                anomalies.add("%s was granted without room beside %s".formatted(held, others));
+            }
+            if (others.stream()
+                    .anyMatch(
+                            other ->
+                                    other.token() == token
+                                            && Sharing.isSameOwner(other.claim(), claim))) {
+                anomalies.add(
+                        "the owner of the %s has another with that token, so a release is ambiguous"
+                                .formatted(held));
             }
             others.add(held);
         }
         claims(held.session()).put(held.number(), claim);
+        reservations.granted(claim, clockMillis);
     }
 
     void queued(Claim claim, int place, long position) {
@@ -62,6 +105,73 @@ final class HoldTracker {
                         EndReason.NONE);
         waiting.put(new Asker(wait.session(), wait.number()), wait);
         claims(wait.session()).put(wait.number(), claim);
+        checkSize(wait, position);
+    }
+
+    /** Notes whether an acquire waits as an upgrade, once its command's grants are known. */
+    void noteUpgrade(Command.Acquire acquire) {
+        Claim wait = waiter(acquire.session().value(), acquire.number());
+        if (wait != null
+                && wait.lock().mode().equals(LockMode.WRITE)
+                && isHeldByOwnerOf(wait, wait.name())) {
+            upgrades.add(wait);
+        }
+    }
+
+    /** Reports the waits for a semaphore that should have been refused when it shrank. */
+    void checkSizes(LockName semaphore, long position) {
+        waiting.values().stream()
+                .filter(wait -> wait.claim().name().equals(semaphore))
+                .forEach(wait -> checkSize(wait, position));
+    }
+
+    private void checkSize(LoggedWait wait, long position) {
+        if (isOversized(wait.claim(), position)) {
+            anomalies.add(
+                    "the %s goes on after %d, although there are not so many permits"
+                            .formatted(wait, position));
+        }
+    }
+
+    /** Whether the claim has to be refused, since it asks for more permits than there are. */
+    boolean isOversized(Claim claim, long position) {
+        LockMode mode = claim.lock().mode();
+        return isFormat6()
+                && mode.kind() == LockMode.Kind.SEMAPHORE
+                && mode.permits() > sharing.limit(claim, position);
+    }
+
+    /** Whether the owner of a waiting claim held the read lock when it asked for the write lock. */
+    boolean isUpgrade(Claim wait) {
+        return upgrades.contains(wait);
+    }
+
+    boolean isHeldByOwnerOf(Claim claim, LockName lock) {
+        return holding.getOrDefault(lock.value(), List.of()).stream()
+                .anyMatch(held -> Sharing.isSameOwner(held.claim(), claim));
+    }
+
+    /** Returns the claim of a request if it waits, or else null. */
+    @Nullable Claim waiter(long session, long number) {
+        LoggedWait wait = waiting.get(new Asker(session, number));
+        return wait == null ? null : wait.claim();
+    }
+
+    /** Returns the claim of a lock's oldest hold, or else of its first wait; null if unused. */
+    @Nullable Claim oldestClaim(LockName lock) {
+        return Stream.concat(
+                        holding.getOrDefault(lock.value(), List.of()).stream(),
+                        waiting.values().stream())
+                .filter(each -> each.locks().contains(lock.value()))
+                .map(LoggedClaim::claim)
+                .findFirst()
+                .orElse(null);
+    }
+
+    void waiterRefused(long session, long number, ErrorCode code, long position) {
+        EndReason how =
+                code == ErrorCode.TOO_MANY_PERMITS ? EndReason.OVERSIZED : EndReason.REFUSED;
+        endWait(session, number, position, how);
     }
 
     void waiterGranted(long session, long number, long token, long position) {
@@ -73,6 +183,13 @@ final class HoldTracker {
             return;
         }
         start(wait.claim(), wait.call(), token, position);
+        countChange(wait.claim(), position);
+    }
+
+    private void countChange(Claim claim, long position) {
+        if (isFormat6()) {
+            deferrals.changed(claim.lock().names().size(), position);
+        }
     }
 
     /** Ends the hold of an owner with a token, if it still exists. */
@@ -94,6 +211,7 @@ final class HoldTracker {
     void notReleased(Command.Release release, long position) {
         holding.getOrDefault(release.name().value(), List.of()).stream()
                 .filter(held -> isReleasedBy(release, held))
+                .filter(held -> !detachedAt.containsKey(held.claim()))
                 .forEach(
                         held ->
                                 anomalies.add(
@@ -101,56 +219,74 @@ final class HoldTracker {
                                                 .formatted(held, position)));
     }
 
-    void resized(Command.ResizeSemaphore resize, long position) {
-        sharing.resize(resize.name(), resize.permits(), position);
+    /**
+     * Ends the hold of an acquire that has reached its end. Returns false if it is another lock's.
+     */
+    boolean expired(LockName lock, long session, long number, long position) {
+        Claim claim = claims(session).get(number);
+        if (claim == null || !claim.lock().names().contains(lock)) {
+            return false;
+        }
+        endClaim(session, number, position, EndReason.MAX_HOLD);
+        countChange(claim, position);
+        return true;
     }
 
     /**
-     * Notes that a latch was counted down.
+     * Takes a hold from its session. It lasts until it is taken up or its time is over.
      *
-     * @param remaining of its count, according to the state machine
+     * @param endMillis of the reservation, according to the state machine
      */
-    void countedDown(Command.CountDown down, int remaining, long position) {
-        int left = sharing.countDown(down, position);
-        if (left != remaining) {
-            anomalies.add(
-                    "%d remained of the count of %s at %d, and not %d"
-                            .formatted(remaining, down.name().value(), position, left));
-        }
-    }
-
-    /** Ends the hold of an acquire that has reached its end, if it is one of that lock. */
-    void expired(LockName lock, long session, long number, long position) {
-        Claim claim = claims(session).get(number);
-        if (claim != null && claim.lock().names().contains(lock)) {
-            endClaim(session, number, position, EndReason.MAX_HOLD);
-        }
-    }
-
-    /** Takes a hold from its session. It lasts until it is taken up or its time is over. */
-    void detached(Command.DetachHold detach) {
+    void detached(Command.DetachHold detach, long endMillis, long position) {
         for (LoggedHold held : holding.getOrDefault(detach.name().value(), List.of())) {
             if (held.token() == detach.token()) {
                 claims(held.session()).remove(held.number());
+                detachedAt.put(held.claim(), position);
+                long dueMillis =
+                        reservations
+                                .detached(held, clockMillis + detach.reservedMillis())
+                                .endMillis();
+                if (endMillis != dueMillis) {
+                    anomalies.add(
+                            "the %s was detached until %d, and not %d"
+                                    .formatted(held, endMillis, dueMillis));
+                }
             }
         }
     }
 
-    /** Ends a detached hold whose time is over. */
-    void detachedExpired(LockName lock, long token, long position) {
-        end(lock.value(), held -> held.token() == token, position, EndReason.MAX_HOLD);
+    /** Ends the reservation of a lock if its time is over. */
+    void expireReservation(LockName lock, long position) {
+        Reservation reservation = reservations.of(lock.value());
+        if (reservation != null && reservation.endMillis() <= clockMillis) {
+            endReservation(lock, position, EndReason.MAX_HOLD);
+            if (isFormat6()) {
+                deferrals.changed(1, position);
+            }
+        }
     }
 
-    /** Ends a detached hold, and starts that of the claim, which takes it up. */
-    void takenUp(Claim claim, long detached, long token, long position) {
-        String lock = claim.name().value();
-        if (holding.getOrDefault(lock, List.of()).stream()
-                .noneMatch(held -> held.token() == detached)) {
-            anomalies.add(
-                    "the hold of %s with token %d was taken up at %d, but does not exist"
-                            .formatted(lock, detached, position));
+    /** Ends the reservation of a lock, if it has one. */
+    void endReservation(LockName lock, long position, EndReason how) {
+        if (reservations.of(lock.value()) != null) {
+            reservations.remove(lock.value());
+            end(lock.value(), held -> true, position, how);
         }
-        end(lock, held -> held.token() == detached, position, EndReason.TAKEN_UP);
+    }
+
+    /** Ends a reservation, and starts the hold of the claim that takes it up. */
+    void takenUp(Claim claim, long detached, long token, long position) {
+        Reservation reservation = reservations.of(claim.name().value());
+        if (reservation == null
+                || reservation.token() != detached
+                || reservation.endMillis() <= clockMillis) {
+            anomalies.add(
+                    "the hold of %s with token %d was taken up at %d, but is not reserved"
+                            .formatted(claim.name().value(), detached, position));
+        } else if (isFormat6()) {
+            reservations.takenUp(claim, reservation);
+        }
+        endReservation(claim.name(), position, EndReason.TAKEN_UP);
         granted(claim, token, position);
     }
 
@@ -186,6 +322,11 @@ final class HoldTracker {
             }
             claims(each.session()).remove(each.number());
             holds.add(each.endedAt(position, how));
+            Reservation next = reservations.ended(each, how, clockMillis);
+            if (next != null) {
+                holding.computeIfAbsent(lock, any -> new ArrayList<>(1))
+                        .add(LoggedHold.reservation(each.claim().name(), next.token(), position));
+            }
         }
     }
 
@@ -193,6 +334,7 @@ final class HoldTracker {
         LoggedWait wait = waiting.remove(new Asker(session, number));
         if (wait != null) {
             claims(session).remove(number);
+            upgrades.remove(wait.claim());
             waits.add(wait.endedAt(position, how));
         }
         return wait;
@@ -218,6 +360,23 @@ final class HoldTracker {
 
     Sharing sharing() {
         return sharing;
+    }
+
+    Deferrals deferrals() {
+        return deferrals;
+    }
+
+    /** Returns the positions at which holds were detached. */
+    Map<Claim, Long> detachedAt() {
+        return detachedAt;
+    }
+
+    long format6At() {
+        return format6At;
+    }
+
+    void anomaly(String description) {
+        anomalies.add(description);
     }
 
     /** Returns descriptions of outcomes that are impossible for a lock. */

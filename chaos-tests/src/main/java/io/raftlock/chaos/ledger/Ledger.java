@@ -1,7 +1,10 @@
 package io.raftlock.chaos.ledger;
 
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LogPosition;
+import io.raftlock.server.lock.Outcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,9 @@ public final class Ledger {
     private final Map<Long, SessionLife> sessions;
     private final List<String> anomalies;
     private final Sharing sharing;
+    private final Deferrals deferrals;
+    private final Map<Claim, Long> detachedAt;
+    private final long format6At;
     private final CachedHolds cached;
     private final long records;
 
@@ -42,6 +48,8 @@ public final class Ledger {
     private final Map<Hold, LoggedHold> holdsByToken = new HashMap<>();
     private final Set<String> sharedLocks = new HashSet<>();
     private final Set<String> locksInSets = new HashSet<>();
+    private final Set<String> reservedLocks = new HashSet<>();
+    private final Set<Long> oversizedCalls = new HashSet<>();
 
     /** All names of a set by one of them, since a release names only one. */
     private final Map<Hold, String> sets = new HashMap<>();
@@ -57,6 +65,9 @@ public final class Ledger {
         sessions = replay.sessions();
         anomalies = replay.holds().anomalies();
         sharing = replay.holds().sharing();
+        deferrals = replay.holds().deferrals();
+        detachedAt = replay.holds().detachedAt();
+        format6At = replay.holds().format6At();
         requests = replay.requests();
         replay.holds().holds().stream()
                 .sorted(Comparator.comparingLong(LoggedHold::granted))
@@ -86,6 +97,10 @@ public final class Ledger {
 
     private void index(LoggedHold held) {
         held.locks().forEach(lock -> add(holdsByLock, lock, held));
+        if (held.isReservation()) {
+            reservedLocks.add(held.lock());
+            return;
+        }
         noteKind(held);
         if (held.claim().lock().isSet()) {
             held.locks().forEach(lock -> sets.put(new Hold(lock, held.token()), held.lock()));
@@ -99,6 +114,9 @@ public final class Ledger {
     private void index(LoggedWait wait) {
         wait.locks().forEach(lock -> add(waitsByLock, lock, wait));
         noteKind(wait);
+        if (wait.how() == EndReason.OVERSIZED) {
+            oversizedCalls.add(wait.call());
+        }
     }
 
     private void noteKind(LoggedClaim claim) {
@@ -116,7 +134,15 @@ public final class Ledger {
             add(releases, new Hold(sets.getOrDefault(named, named.lock), named.token), request);
         } else if (request.call() != 0) {
             add(acquiresByCall, request.call(), request);
+            if (request.applications().stream().anyMatch(each -> isOversized(each.outcome()))) {
+                oversizedCalls.add(request.call());
+            }
         }
+    }
+
+    private static boolean isOversized(Outcome outcome) {
+        return outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.TOO_MANY_PERMITS;
     }
 
     private static <K, V> void add(Map<K, List<V>> lists, K key, V value) {
@@ -187,6 +213,33 @@ public final class Ledger {
     /** Returns the rules for who could hold a lock at each position. */
     public Sharing sharing() {
         return sharing;
+    }
+
+    /** Returns where grants may have been left to later entries. */
+    public Deferrals deferrals() {
+        return deferrals;
+    }
+
+    /** Returns the position from which the rules of format 6 apply, or {@code Long.MAX_VALUE}. */
+    public long format6At() {
+        return format6At;
+    }
+
+    /** Returns the position at which a claim's hold was detached, or {@code Long.MAX_VALUE}. */
+    public long detachedAt(Claim claim) {
+        return detachedAt.getOrDefault(claim, Long.MAX_VALUE);
+    }
+
+    /** Whether a call was refused for asking for too many permits, at once or while it waited. */
+    public boolean isOversized(long call) {
+        return oversizedCalls.contains(call);
+    }
+
+    /**
+     * Whether the lock was taken exactly while a call held it, so that answers alone explain it.
+     */
+    public boolean isSimpleMutex(String lock) {
+        return isPlain(lock) && !isCached(lock) && !reservedLocks.contains(lock);
     }
 
     /** Whether the lock was no mutex at any time. */

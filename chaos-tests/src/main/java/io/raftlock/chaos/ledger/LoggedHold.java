@@ -1,5 +1,8 @@
 package io.raftlock.chaos.ledger;
 
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 
 /**
@@ -14,6 +17,20 @@ public record LoggedHold(
         Claim claim, long call, long token, long granted, long ended, EndReason how)
         implements LoggedClaim {
     public static final long NOT_ENDED = Long.MAX_VALUE;
+
+    /**
+     * Returns what keeps a lock taken after a hold has ended: the rest of its minimum hold, or the
+     * reservation that a cancelled take-up restores. It has the token of an earlier hold.
+     */
+    public static LoggedHold reservation(LockName lock, long token, long position) {
+        Claim nobody = new Claim(new SessionId(0), 0, new LockRequest(lock, 0, 0, ""));
+        return new LoggedHold(nobody, 0, token, position, NOT_ENDED, EndReason.NONE);
+    }
+
+    /** See {@link #reservation}. A hold that is detached goes on under its own claim instead. */
+    public boolean isReservation() {
+        return session() == 0;
+    }
 
     LoggedHold endedAt(long position, EndReason end) {
         return new LoggedHold(claim, call, token, granted, position, end);

@@ -2,6 +2,8 @@ package io.raftlock.chaos.ledger;
 
 import io.raftlock.chaos.ledger.JournalSource.Recorded;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.StateDigest;
@@ -11,11 +13,9 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.LogPosition;
-import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,11 +24,22 @@ import java.util.Set;
 
 /** Applies the log to a clean state machine, and records the effects of each command. */
 final class Replay {
+    /** Refusals that are decided before a request gets to its locks. */
+    private static final Set<ErrorCode> EARLY_REFUSALS =
+            Set.of(
+                    ErrorCode.SESSION_EXPIRED,
+                    ErrorCode.MALFORMED,
+                    ErrorCode.TOO_MANY_REQUESTS,
+                    ErrorCode.ALREADY_COMPLETED,
+                    ErrorCode.CANCELLED,
+                    ErrorCode.DENIED);
+
     private final LockStateMachine state = new LockStateMachine();
     private final LedgerProblems problems;
     private final Set<Long> digestsWanted;
     private final Map<Long, String> digests = new HashMap<>();
     private final HoldTracker holds = new HoldTracker();
+    private final StoredTracker stored = new StoredTracker(holds);
     private final Map<Long, SessionLife> sessions = new LinkedHashMap<>();
     private final Map<NumberOf, NumberedCommand> requests = new LinkedHashMap<>();
     private final ClockHistory clock = new ClockHistory();
@@ -75,55 +86,30 @@ final class Replay {
     }
 
     private void track(long index, List<Command> commands, Applied applied) {
-        Map<Long, List<Notice.WaiterGranted>> granted = grantsByPosition(applied.notices());
+        holds.beginEntry(state.clockMillis());
+        EntryNotices notices = new EntryNotices(applied.notices(), holds, stored);
+        long position = LogPosition.of(index, 0).value();
         for (int slot = 0; slot < commands.size(); slot++) {
-            long position = LogPosition.of(index, slot).value();
-            track(position, commands.get(slot), applied.outcomes().get(slot));
-            if (commands.get(slot) instanceof Command.ExpireHold expire
-                    && applied.outcomes().get(slot) instanceof Outcome.Done) {
-                expired(position, expire, applied);
+            position = LogPosition.of(index, slot).value();
+            Command command = commands.get(slot);
+            stored.beginCommand();
+            track(position, command, applied.outcomes().get(slot), notices);
+            notices.refuseWaiters(command, position);
+            notices.grantWaiters(position);
+            if (command instanceof Command.Acquire acquire) {
+                holds.noteUpgrade(acquire);
             }
-            for (Notice.WaiterGranted grant : granted.getOrDefault(position, List.of())) {
-                holds.waiterGranted(
-                        grant.session().value(), grant.number(), grant.token(), position);
+            for (LockName semaphore : stored.shrunk()) {
+                holds.checkSizes(semaphore, position);
             }
+        }
+        notices.endEntry(position);
+        if (holds.deferrals().isOpen() && state.snapshot().deferred().admissions().isEmpty()) {
+            holds.deferrals().caughtUp(position);
         }
     }
 
-    /**
-     * Several holds of a lock can have the token, of which only some have reached their end. Nobody
-     * is notified of the end of a detached hold.
-     */
-    private void expired(long position, Command.ExpireHold expire, Applied applied) {
-        boolean isDetached = true;
-        for (Notice notice : applied.notices()) {
-            if (notice instanceof Notice.HoldEnded ended && ended.token() == expire.token()) {
-                isDetached = false;
-                holds.expired(expire.name(), ended.session().value(), ended.number(), position);
-            }
-        }
-        if (isDetached) {
-            holds.detachedExpired(expire.name(), expire.token(), position);
-        }
-    }
-
-    /**
-     * Groups grants by their position. A waiter's token is the position of the command that freed
-     * the lock.
-     */
-    private static Map<Long, List<Notice.WaiterGranted>> grantsByPosition(List<Notice> notices) {
-        Map<Long, List<Notice.WaiterGranted>> byPosition = new HashMap<>();
-        for (Notice notice : notices) {
-            if (notice instanceof Notice.WaiterGranted granted) {
-                byPosition
-                        .computeIfAbsent(granted.token(), token -> new ArrayList<>())
-                        .add(granted);
-            }
-        }
-        return byPosition;
-    }
-
-    private void track(long position, Command command, Outcome outcome) {
+    private void track(long position, Command command, Outcome outcome, EntryNotices notices) {
         switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
                     opened(position, (Command.OpenSession) command, outcome);
@@ -143,6 +129,7 @@ final class Replay {
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     ACQUIRE_WITH_CACHING,
+                    ACQUIRE_ABOVE_DECLARED,
                     RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
@@ -150,17 +137,38 @@ final class Replay {
                     DETACH_HOLD,
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
-                    COUNT_DOWN ->
-                    numbered(position, (Command.Numbered) command, outcome);
-            // The runs have no users whose sessions could end with them.
-            case EXPIRE_HOLD,
-                    CHECKPOINT_TTL,
-                    STAMP,
-                    RAISE_FORMAT,
+                    RESIZE_WITH_LIFETIME,
+                    COUNT_DOWN,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    DELETE ->
+                    numbered(position, (Command.Numbered) command, outcome, notices);
+            case EXPIRE_HOLD -> {
+                if (outcome instanceof Outcome.Done) {
+                    Command.ExpireHold expire = (Command.ExpireHold) command;
+                    // Several holds can have the token, of which only some end.
+                    notices.expireHolds(expire.name(), token -> token == expire.token(), position);
+                    holds.expireReservation(expire.name(), position);
+                }
+            }
+            case FORCE_DELETE -> {
+                if (outcome instanceof Outcome.Done) {
+                    LockName name = ((Command.ForceDelete) command).name();
+                    stored.deleteLatch(name, position);
+                    stored.deleteResize(name, position);
+                    holds.endReservation(name, position, EndReason.DELETED);
+                }
+            }
+            case STAMP -> stored.expireAll(position);
+            case RAISE_FORMAT ->
+                    holds.formatRaised(((Command.RaiseFormat) command).format(), position);
+            // The runs have no forced releases, and no users whose sessions could end with them.
+            case CHECKPOINT_TTL,
                     SET_MEMBERSHIP,
                     CHANGE_USER,
                     FORCE_RELEASE,
+                    FORCE_RELEASE_OF_SESSION,
                     SET_QUOTA,
+                    SET_QUOTA_OF_STORED,
                     MALFORMED -> {}
         }
     }
@@ -196,7 +204,8 @@ final class Replay {
         }
     }
 
-    private void numbered(long position, Command.Numbered command, Outcome outcome) {
+    private void numbered(
+            long position, Command.Numbered command, Outcome outcome, EntryNotices notices) {
         long session = command.session().value();
         sawCommand(session, position);
         NumberedCommand request =
@@ -206,7 +215,30 @@ final class Replay {
         boolean again = request.isPerformed();
         request.add(position, outcome);
         if (!again) {
+            if (endsExpired(command, outcome)) {
+                endExpired(position, command, notices);
+            }
             performed(position, command, outcome);
+        }
+    }
+
+    /** Whether a new request first ends what has expired under its names. */
+    private boolean endsExpired(Command.Numbered command, Outcome outcome) {
+        return holds.isFormat6()
+                && (command instanceof Command.Acquire
+                        || command instanceof Command.ResizeSemaphore
+                        || command instanceof Command.CountDown
+                        || command instanceof Command.Delete)
+                && !(outcome instanceof Outcome.Refused refused
+                        && EARLY_REFUSALS.contains(refused.code()));
+    }
+
+    private void endExpired(long position, Command.Numbered command, EntryNotices notices) {
+        for (LockName name : command.used()) {
+            stored.expire(name, position);
+            notices.refuseWaiters(command, position);
+            notices.expireHolds(name, token -> true, position);
+            holds.expireReservation(name, position);
         }
     }
 
@@ -223,15 +255,21 @@ final class Replay {
             }
         } else if (command instanceof Command.ResizeSemaphore resize) {
             if (outcome instanceof Outcome.Done) {
-                holds.resized(resize, position);
+                stored.resized(resize, position);
             }
         } else if (command instanceof Command.CountDown down) {
             if (outcome instanceof Outcome.Counted counted) {
-                holds.countedDown(down, counted.remaining(), position);
+                stored.countedDown(down, counted.remaining(), position);
+            }
+        } else if (command instanceof Command.Delete delete) {
+            if (outcome instanceof Outcome.Done && delete.of() == LockMode.Kind.LATCH) {
+                stored.deleteLatch(delete.name(), position);
+            } else if (outcome instanceof Outcome.Done) {
+                stored.deleteResize(delete.name(), position);
             }
         } else if (command instanceof Command.DetachHold detach) {
-            if (outcome instanceof Outcome.Granted) {
-                holds.detached(detach);
+            if (outcome instanceof Outcome.Granted granted) {
+                holds.detached(detach, granted.deadlineMillis(), position);
             }
         } else if (command instanceof Command.TakeUp takeUp) {
             if (outcome instanceof Outcome.Granted granted) {
@@ -245,10 +283,17 @@ final class Replay {
     }
 
     private void acquired(long position, Claim claim, Outcome outcome) {
+        stored.claimed(claim.name(), position);
         if (outcome instanceof Outcome.Granted granted) {
             holds.granted(claim, granted.token(), position);
         } else if (outcome instanceof Outcome.Queued queued) {
             holds.queued(claim, queued.position(), position);
+        } else if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.TOO_MANY_PERMITS
+                && !holds.isOversized(claim, position)) {
+            holds.anomaly(
+                    "%s was refused at %d, although there are so many permits"
+                            .formatted(claim, position));
         }
     }
 

@@ -33,8 +33,8 @@ public final class Sabotage {
                                     "new WriteOptions().setSync(false)")),
                     "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
                     new SourceChange(
-                            "lock/LockCommands",
-                            List.of("locks.resize(resize.name(), resize.permits());", "")),
+                            "lock/StoredCommands",
+                            List.of("setPermits(at, name, resize.permits(), false);", "")),
                     "WIPED_NODES_VOTE_AGAIN",
                     new SourceChange(
                             "raft/membership/Joining",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.server.lock.Outcome;
 
 import org.junit.jupiter.api.Test;
@@ -210,6 +211,12 @@ class AnswerChecksTest {
     @Test
     void knowsWhichAnswersOfOneRequestMayFollowEachOther() {
         Outcome granted = new Outcome.Granted(1, 0);
+        Outcome oversized = new Outcome.Refused(ErrorCode.TOO_MANY_PERMITS);
+        Outcome taken = new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
+        assertThat(ExactlyOnceCheck.follows(new Outcome.Queued(1), oversized)).isTrue();
+        assertThat(ExactlyOnceCheck.follows(new Outcome.Queued(1), taken)).isFalse();
+        assertThat(ExactlyOnceCheck.follows(granted, oversized)).isFalse();
+        assertThat(ExactlyOnceCheck.follows(oversized, granted)).isFalse();
         assertThat(ExactlyOnceCheck.follows(granted, granted)).isTrue();
         assertThat(ExactlyOnceCheck.follows(new Outcome.Queued(1), granted)).isTrue();
         assertThat(ExactlyOnceCheck.follows(granted, new Outcome.Granted(2, 0))).isFalse();

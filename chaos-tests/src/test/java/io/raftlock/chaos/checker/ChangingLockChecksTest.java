@@ -2,6 +2,7 @@ package io.raftlock.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.protocol.LockMode;
@@ -22,7 +23,7 @@ class ChangingLockChecksTest {
 
     @BeforeEach
     void raiseFormat() {
-        run.log().append(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
     private void passesAllChecksOfAnswers() {
@@ -90,7 +91,36 @@ class ChangingLockChecksTest {
         assertThat(new ChangeCheck().check(run.evidence())).hasSize(1);
     }
 
+    /** Asks for permits, and is told that they are too many. */
+    private void askForTooMany(String client, int permits) {
+        SessionId session = run.session(client);
+        long call = run.invoked(client, Action.LOCK, "s", 0, 20);
+        run.log().acquire(session, "s", call, LockMode.semaphore(permits, 3));
+        run.event(
+                new Event.Returned(
+                        50 * RunFixture.MILLI, call, Result.FAIL, 0, "TOO_MANY_PERMITS"));
+    }
+
+    @Test
+    void aCallIsToldOfTooManyPermitsOnlyIfTheLogRefusedIt() {
+        take("A", 2, 10, 90);
+        askForTooMany("B", 3);
+        resize(2, 30);
+        askForTooMany("C", 3);
+        passesAllChecksOfAnswers();
+        askForTooMany("D", 2);
+        assertThat(new FailCheck().check(run.evidence())).hasSize(1);
+    }
+
     // -- latches
+
+    @Test
+    void readingALatchIsNoChangeAndDoesNotFixItsCount() {
+        run.log().append(new Command.CountDown(run.session("A"), 99, 0, new LockName("l"), 7, 0));
+        countDown("A", 10);
+        countDown("B", 20);
+        passesAllChecksOfAnswers();
+    }
 
     private void countDown(String client, long from) {
         SessionId session = run.session(client);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks of lock sets and detached holds (invariants 19 and 20, and what others say of them). */
@@ -31,7 +33,7 @@ class LockSetChecksTest {
 
     @BeforeEach
     void raiseFormat() {
-        run.log().append(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+        run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
     private static Claim claim(long owner, String... names) {
@@ -53,7 +55,7 @@ class LockSetChecksTest {
 
     private static long unfair(List<LoggedHold> holds, List<LoggedWait> waits) {
         Findings findings = new Findings(19, "waits");
-        LockSetCheck.check(holds, waits, findings);
+        LockSetCheck.check(holds, waits, Set.of(), new Deferrals(), findings);
         return findings.result().found();
     }
 
@@ -168,5 +170,27 @@ class LockSetChecksTest {
         long call = run.invoked("B", Action.LOCK, "k", 0, 100);
         run.returned(call, Result.OK, 9_999, 105).believes(call, 110);
         assertThat(new BeliefCheck().check(run.evidence())).hasSize(1);
+    }
+
+    private void takeUpAndCancel(long token) {
+        takeUp("B", token, Result.INFO, 100);
+        run.log().cancel(run.session("B"), run.log().lastNumber());
+    }
+
+    @Test
+    void aHoldCanBeTakenUpAgainAfterACancelledAttempt() {
+        long token = detach();
+        run.log().acquireSet(run.session("S"), 0, true, "j", "k");
+        takeUpAndCancel(token);
+        takeUp("C", token, Result.OK, 120);
+        passesChecksOfAnswers();
+    }
+
+    @Test
+    void aRefusalAfterACancelledAttemptIsFound() {
+        long token = detach();
+        takeUpAndCancel(token);
+        run.returned(run.invoked("C", Action.TAKE_UP, "k", token, 120), Result.FAIL, 0, 125);
+        assertThat(ofDetached()).hasSize(1);
     }
 }

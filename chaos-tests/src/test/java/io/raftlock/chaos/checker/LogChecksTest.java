@@ -3,6 +3,7 @@ package io.raftlock.chaos.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
@@ -15,6 +16,7 @@ import io.raftlock.server.lock.Claim;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Set;
 
 /** Checks of the log and of nodes (invariants 1, 3, 8, 9, 13, 15). */
 class LogChecksTest {
@@ -66,11 +68,14 @@ class LogChecksTest {
                         wait(1, 5, EndReason.CANCELLED),
                         wait(2, 6, EndReason.GRANTED),
                         wait(3, 6, EndReason.NONE)),
+                Set.of(),
                 good);
         assertThat(found(good)).isZero();
         Findings bad = new Findings(13, "waits");
         QueueCheck.checkOrder(
-                List.of(wait(1, 9, EndReason.GRANTED), wait(2, 6, EndReason.GRANTED)), bad);
+                List.of(wait(1, 9, EndReason.GRANTED), wait(2, 6, EndReason.GRANTED)),
+                Set.of(),
+                bad);
         assertThat(found(bad)).isEqualTo(1);
     }
 
@@ -78,11 +83,14 @@ class LogChecksTest {
     void aLockThatIsFreeHasNobodyWaiting() {
         List<LoggedHold> holds = List.of(held(1, 5), held(8, 9));
         Findings good = new Findings(13, "waits");
-        QueueCheck.checkWakeUps(List.of(wait(2, 4, EndReason.CANCELLED)), holds, good);
-        QueueCheck.checkWakeUps(List.of(wait(6, 8, EndReason.GRANTED)), holds, good);
+        QueueCheck.checkWakeUps(
+                List.of(wait(2, 4, EndReason.CANCELLED)), holds, new Deferrals(), good);
+        QueueCheck.checkWakeUps(
+                List.of(wait(6, 8, EndReason.GRANTED)), holds, new Deferrals(), good);
         assertThat(found(good)).isZero();
         Findings bad = new Findings(13, "waits");
-        QueueCheck.checkWakeUps(List.of(wait(2, 8, EndReason.GRANTED)), holds, bad);
+        QueueCheck.checkWakeUps(
+                List.of(wait(2, 8, EndReason.GRANTED)), holds, new Deferrals(), bad);
         assertThat(found(bad)).isEqualTo(1);
     }
 
@@ -150,5 +158,19 @@ class LogChecksTest {
         run.event(new Event.Noted(4, "internal", "n2", "a thread is stuck"));
         run.event(new Event.Noted(4, "unexpected", "c1", "NullPointerException"));
         assertThat(new InternalCheck().check(run.evidence())).hasSize(3);
+    }
+
+    @Test
+    void aRestoredReservationHasTheTokenFromBeforeTheCancelledTakeUp() {
+        LoggedHold cancelled = new LoggedHold(held(5, 7).claim(), 0, 5, 5, 7, EndReason.CANCELLED);
+        LockName lock = cancelled.claim().name();
+        Findings good = new Findings(3, "grants");
+        TokenCheck.checkLog(
+                List.of(held(1, 5), cancelled, LoggedHold.reservation(lock, 1, 7)), good);
+        assertThat(found(good)).isZero();
+        Findings bad = new Findings(3, "grants");
+        TokenCheck.checkLog(
+                List.of(held(1, 5), cancelled, LoggedHold.reservation(lock, 5, 7)), bad);
+        assertThat(found(bad)).isEqualTo(1);
     }
 }

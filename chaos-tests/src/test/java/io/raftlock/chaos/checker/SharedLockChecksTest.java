@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
@@ -67,7 +68,7 @@ class SharedLockChecksTest {
 
     private static long unfair(List<LoggedHold> holds, List<LoggedWait> waits) {
         Findings findings = new Findings(13, "waits");
-        new SharedQueue(new Sharing(), findings).check("k", holds, waits);
+        new SharedQueue(new Sharing(), new Deferrals(), findings).check("k", holds, waits);
         return findings.result().found();
     }
 

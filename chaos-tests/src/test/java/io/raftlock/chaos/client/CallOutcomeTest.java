@@ -62,6 +62,14 @@ class CallOutcomeTest {
                 .isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void onlyAnAcquireCanAskForTooManyPermits() {
+        assertThat(CallOutcome.ofAcquire(wrapped(new IllegalArgumentException())))
+                .isEqualTo(CallOutcome.fail("TOO_MANY_PERMITS"));
+        assertThatThrownBy(() -> CallOutcome.ofCommand(new IllegalArgumentException()))
+                .isInstanceOf(IllegalStateException.class);
+    }
+
     private static Throwable wrapped(Throwable cause) {
         return new ExecutionException(new CompletionException(cause));
     }

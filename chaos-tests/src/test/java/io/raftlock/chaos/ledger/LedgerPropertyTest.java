@@ -2,13 +2,6 @@ package io.raftlock.chaos.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.SessionId;
-import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Snapshot;
@@ -17,7 +10,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +19,11 @@ import java.util.stream.Collectors;
 
 /** For any log, the ledger has the same final state as the state machine that created the log. */
 class LedgerPropertyTest {
-    private static final LockName LATCH = new LockName("o");
-    private static final List<String> LOCKS = List.of("k", "l", "m", "n", "o");
-
     @Property(tries = 300, shrinking = ShrinkingMode.OFF)
     void theLedgerKnowsWhoHoldsAndWhoWaitsAtTheEnd(@ForAll long seed) {
         Random random = new Random(seed);
-        LogFixture log = randomLog(random);
+        LogFixture log = new LogFixture();
+        RandomLog.fill(log, random);
         Ledger ledger = Ledger.of(journals(log, random), Set.of(log.index()));
 
         Snapshot end = log.state().snapshot();
@@ -52,19 +42,28 @@ class LedgerPropertyTest {
                         end.sessions().stream().map(each -> each.id().value()).toList());
     }
 
-    private static Map<Claim, Long> openHolds(Ledger ledger) {
+    private static Map<Object, Long> openHolds(Ledger ledger) {
         return ledger.holds().values().stream()
                 .flatMap(List::stream)
                 .distinct()
                 .filter(held -> held.how() == EndReason.NONE)
-                .collect(Collectors.toMap(LoggedHold::claim, LoggedHold::token));
+                .collect(Collectors.toMap(held -> holder(ledger, held), LoggedHold::token));
     }
 
-    private static Map<Claim, Long> holders(Snapshot end) {
+    /** A reservation has no claim of its own, so the name of its lock stands for it. */
+    private static Object holder(Ledger ledger, LoggedHold held) {
+        boolean isDetached = ledger.detachedAt(held.claim()) != Long.MAX_VALUE;
+        return held.isReservation() || isDetached ? held.claim().name() : held.claim();
+    }
+
+    private static Map<Object, Long> holders(Snapshot end) {
         return end.locks().stream()
                 .flatMap(lock -> lock.holds().stream())
                 .distinct()
-                .collect(Collectors.toMap(Grant::claim, Grant::token));
+                .collect(
+                        Collectors.toMap(
+                                hold -> hold.isReservation() ? hold.claim().name() : hold.claim(),
+                                Grant::token));
     }
 
     private static Set<String> openWaits(Ledger ledger) {
@@ -88,80 +87,6 @@ class LedgerPropertyTest {
     private static java.util.stream.Stream<String> waiters(LockRecord lock) {
         return lock.waiters().stream()
                 .map(claim -> lock.name().value() + claim.session().value() + "/" + claim.number());
-    }
-
-    private static LogFixture randomLog(Random random) {
-        LogFixture log = new LogFixture();
-        log.append(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
-        List<SessionId> sessions = new ArrayList<>(List.of(log.open("A"), log.open("B")));
-        for (int i = 0; i < 80; i++) {
-            if (random.nextInt(10) == 0) {
-                sessions.add(log.open("C" + i));
-            }
-            if (random.nextInt(12) == 0) {
-                log.newTerm();
-            }
-            log.stamp(i * 10L);
-            List<Command> batch = new ArrayList<>();
-            for (int j = random.nextInt(4); j >= 0; j--) {
-                batch.add(command(log, sessions.get(random.nextInt(sessions.size())), random));
-            }
-            log.append(batch);
-        }
-        return log;
-    }
-
-    private static Command command(LogFixture log, SessionId session, Random random) {
-        LockName lock = new LockName(LOCKS.get(random.nextInt(LOCKS.size())));
-        long number = 1 + random.nextInt(60);
-        long owner = 1 + random.nextInt(3);
-        List<Long> tokens =
-                log.state().snapshot().locks().stream()
-                        .filter(each -> each.name().equals(lock))
-                        .flatMap(each -> each.holds().stream())
-                        .map(Grant::token)
-                        .toList();
-        long token = tokens.isEmpty() ? 1 : tokens.get(random.nextInt(tokens.size()));
-        return switch (random.nextInt(12)) {
-            case 0, 1, 2, 3 ->
-                    new Command.Acquire(
-                            session,
-                            number,
-                            0,
-                            true,
-                            new LockRequest(
-                                    lock,
-                                    owner,
-                                    random.nextInt(2) * 30L,
-                                    "5",
-                                    mode(lock, random),
-                                    AcquireTerms.of(0, others(lock, random), false)));
-            case 4, 5, 6 -> new Command.Release(session, number, 0, lock, owner, token);
-            case 7 -> new Command.CancelAcquire(session, number, 0, 1 + random.nextInt(60));
-            case 8 -> new Command.ExpireHold(lock, token);
-            case 9 -> new Command.ResizeSemaphore(session, number, 0, lock, 1 + random.nextInt(5));
-            case 10 -> new Command.CountDown(session, number, 0, LATCH, 4, random.nextInt(3));
-            default ->
-                    log.state()
-                            .lastCommand(session)
-                            .<Command>map(last -> new Command.ExpireSession(session, last))
-                            .orElse(new Command.Stamp());
-        };
-    }
-
-    /** Returns locks to acquire together with this one. */
-    private static List<LockName> others(LockName lock, Random random) {
-        boolean isSet = lock.value().equals("k") && random.nextInt(3) == 0;
-        return isSet ? List.of(new LockName("l")) : List.of();
-    }
-
-    private static LockMode mode(LockName lock, Random random) {
-        return switch (lock.value()) {
-            case "m" -> random.nextInt(3) == 0 ? LockMode.WRITE : LockMode.READ;
-            case "n" -> LockMode.semaphore(1 + random.nextInt(3), 3);
-            case "o" -> LockMode.latch(4);
-            default -> LockMode.MUTEX;
-        };
     }
 
     /**

@@ -50,6 +50,16 @@ class SharingTest {
         assertThat(sharing.changes("k")).containsExactly(20L);
     }
 
+    @Test
+    void aDeletedLatchIsClosedAndHasItsWholeCountAgain() {
+        Claim next = claim(1, LockMode.latch(3));
+        assertThat(sharing.countDown(down(3), 10)).isZero();
+        sharing.deleteLatch(K, 20);
+        assertThat(sharing.fits(next, List.of(), 19)).isTrue();
+        assertThat(sharing.fits(next, List.of(), 20)).isFalse();
+        assertThat(sharing.countDown(down(1), 30)).isEqualTo(2);
+    }
+
     private static Command.CountDown down(int by) {
         return new Command.CountDown(SESSION, 1, 0, K, 3, by);
     }
