@@ -97,7 +97,8 @@ final class LockSetCheck extends Check {
                 }
                 held.add(next);
             }
-            waiting.addAll(step.enqueued);
+            // A claim can be queued, and pass a set, by the same command.
+            step.enqueued.stream().filter(wait -> wait.ended() > position).forEach(waiting::add);
             if (deferrals.dueAt(position) == position) {
                 checkAllHaveToWait(held, waiting, findings);
             }

@@ -79,6 +79,16 @@ class SetPassesTest {
     }
 
     @Test
+    void aClaimMayBeQueuedAndPassAtOnePosition() {
+        hold(1, 1, 5, "b");
+        waits.add(new LoggedWait(claim(2, 2, "a", "b"), 0, 2, 1, 5, EndReason.CANCELLED));
+        Claim passing = claim(1, 3, "a");
+        waits.add(new LoggedWait(passing, 0, 3, 2, 3, EndReason.GRANTED));
+        hold(passing, 3, 4);
+        assertThat(findings()).isZero();
+    }
+
+    @Test
     void nobodyPassesUnderAnOlderFormatOrWithADetachedHold() {
         Claim detached = hold(1, 1, OPEN, "b");
         await(2, 2, OPEN, "a", "b");
