@@ -95,6 +95,7 @@ final class EntryNotices {
         for (Notice.WaiterGranted grant : grants.getOrDefault(position, List.of())) {
             holds.waiterGranted(grant.session().value(), grant.number(), grant.token(), position);
         }
+        grants.remove(position);
     }
 
     /** Reports the notices that no command explains. */

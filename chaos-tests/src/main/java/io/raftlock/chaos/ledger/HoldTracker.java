@@ -105,17 +105,10 @@ final class HoldTracker {
                         EndReason.NONE);
         waiting.put(new Asker(wait.session(), wait.number()), wait);
         claims(wait.session()).put(wait.number(), claim);
-        checkSize(wait, position);
-    }
-
-    /** Notes whether an acquire waits as an upgrade, once its command's grants are known. */
-    void noteUpgrade(Command.Acquire acquire) {
-        Claim wait = waiter(acquire.session().value(), acquire.number());
-        if (wait != null
-                && wait.lock().mode().equals(LockMode.WRITE)
-                && isHeldByOwnerOf(wait, wait.name())) {
-            upgrades.add(wait);
+        if (claim.lock().mode().equals(LockMode.WRITE) && isHeldByOwnerOf(claim, claim.name())) {
+            upgrades.add(claim);
         }
+        checkSize(wait, position);
     }
 
     /** Reports the waits for a semaphore that should have been refused when it shrank. */

@@ -96,9 +96,6 @@ final class Replay {
             track(position, command, applied.outcomes().get(slot), notices);
             notices.refuseWaiters(command, position);
             notices.grantWaiters(position);
-            if (command instanceof Command.Acquire acquire) {
-                holds.noteUpgrade(acquire);
-            }
             for (LockName semaphore : stored.shrunk()) {
                 holds.checkSizes(semaphore, position);
             }
@@ -239,6 +236,12 @@ final class Replay {
             notices.refuseWaiters(command, position);
             notices.expireHolds(name, token -> true, position);
             holds.expireReservation(name, position);
+            notices.refuseWaiters(command, position);
+        }
+        // Waiters for a shared lock come before the request. One for a mutex may pass a set later.
+        if (command instanceof Command.Acquire acquire
+                && acquire.lock().mode().kind() != LockMode.Kind.MUTEX) {
+            notices.grantWaiters(position);
         }
     }
 

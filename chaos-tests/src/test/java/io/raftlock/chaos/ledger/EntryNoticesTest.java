@@ -115,6 +115,16 @@ class EntryNoticesTest {
     }
 
     @Test
+    void anUpgradeIsRefusedWhenItsOwnersNextRequestEndsTheReadHold() {
+        log.append(acquire(1, 1, K, LockMode.READ));
+        log.append(acquire(2, 2, K, LockMode.READ));
+        log.append(acquire(3, 1, K, LockMode.WRITE));
+        log.stamp(MAX_HOLD_MILLIS);
+        long position = appendInBatch(acquire(4, 1, K, LockMode.READ));
+        assertLastWaitEnded(K, position, EndReason.REFUSED);
+    }
+
+    @Test
     void aWaitForALatchIsRefusedWhenItIsDeleted() {
         log.append(acquire(1, 1, K, LockMode.latch(2)));
         long position = appendInBatch(new Command.Delete(session, 2, 0, K, LockMode.Kind.LATCH));
