@@ -1,6 +1,5 @@
 package io.raftlock.bench.scale;
 
-import io.raftlock.client.LockException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 
@@ -39,7 +38,7 @@ final class Bystander implements AutoCloseable {
             long start = System.nanoTime();
             try {
                 client.lock("bystander/cycled").acquire().release();
-            } catch (LockException | IllegalStateException e) {
+            } catch (RuntimeException e) {
                 if (!isClosed) {
                     System.err.println("scale: a call of the bystander failed: " + e);
                     failedCycles.incrementAndGet();

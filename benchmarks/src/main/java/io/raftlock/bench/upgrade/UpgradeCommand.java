@@ -2,6 +2,7 @@ package io.raftlock.bench.upgrade;
 
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockException;
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.testkit.cluster.Distribution;
@@ -64,7 +65,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                         + RaftLockClient.class.getProtectionDomain().getCodeSource().getLocation());
         try {
             check(new Distribution(nodeJar.toAbsolutePath()), Distribution.find());
-        } catch (IllegalStateException | LockException e) {
+        } catch (IllegalStateException | LockException | LockLostException e) {
             System.err.printf("upgrade-from: %s%nThe logs are in %s%n", e.getMessage(), folder);
             return FAILED;
         }
