@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
@@ -263,7 +264,7 @@ class FencingRecipesTest extends ThreadedClient {
 
         FutureTask<Void> secondDeposit = start(recipe, second);
         while (!second.hasRead.isDone() && !isAnyoneBlocked()) {
-            Thread.yield();
+            LockSupport.parkNanos(100_000);
         }
         first.resumed.complete(null);
         firstDeposit.get();
