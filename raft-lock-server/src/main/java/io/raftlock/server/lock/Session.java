@@ -1,6 +1,8 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -10,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
 final class Session {
+    private static final LockRequest ANY_LOCK = new LockRequest(new LockName("any"), 0, 0, "");
+    private static final Comparator<Claim> BY_NUMBER =
+            (one, other) -> Long.compare(one.number(), other.number());
     private static final Comparator<Claim> BY_OWNER =
             (one, other) -> {
                 int byOwner = Long.compare(one.lock().owner(), other.lock().owner());
@@ -38,10 +42,10 @@ final class Session {
     /** When the TTL ends on the cluster clock, by its checkpoint; 0 without one. */
     private long deadlineMillis;
 
-    /** By the number of the acquire. */
-    private final TreeMap<Long, Claim> holds = new TreeMap<>();
+    /** Sets, not maps by number: a boxed key would add 24 bytes to each of millions of claims. */
+    private final TreeSet<Claim> holds = new TreeSet<>(BY_NUMBER);
 
-    private final TreeMap<Long, Claim> waits = new TreeMap<>();
+    private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
     private final TreeSet<Claim> holdsByOwner = new TreeSet<>(BY_OWNER);
 
     Session(
@@ -127,16 +131,25 @@ final class Session {
     }
 
     @Nullable Claim claim(long number) {
-        Claim hold = holds.get(number);
-        return hold == null ? waits.get(number) : hold;
+        Claim hold = find(holds, number);
+        return hold == null ? find(waits, number) : hold;
     }
 
     boolean isWaiting(long number) {
-        return waits.containsKey(number);
+        return waits.contains(key(number));
+    }
+
+    private @Nullable Claim find(TreeSet<Claim> claims, long number) {
+        Claim next = claims.ceiling(key(number));
+        return next != null && next.number() == number ? next : null;
+    }
+
+    private Claim key(long number) {
+        return new Claim(id, number, ANY_LOCK);
     }
 
     void addHold(Claim claim) {
-        Invariant.check(holds.put(claim.number(), claim) == null, "a request claims once");
+        Invariant.check(holds.add(claim), "a request claims once");
         holdsByOwner.add(claim);
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         if (!waits.isEmpty()) {
@@ -146,7 +159,7 @@ final class Session {
 
     /** Removes a hold. */
     void remove(Claim claim) {
-        Invariant.check(holds.remove(claim.number()) != null, "a hold is known to its session");
+        Invariant.check(holds.remove(claim), "a hold is known to its session");
         holdsByOwner.remove(claim);
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
@@ -156,7 +169,7 @@ final class Session {
     }
 
     void addWait(Claim claim) {
-        Invariant.check(waits.put(claim.number(), claim) == null, "a request claims once");
+        Invariant.check(waits.add(claim), "a request claims once");
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         usage.add(Quota.Resource.WAITERS, claim.lockCount());
         blocked.add(claim);
@@ -164,7 +177,7 @@ final class Session {
     }
 
     void removeWait(Claim claim) {
-        Invariant.check(waits.remove(claim.number()) != null, "a wait is known to its session");
+        Invariant.check(waits.remove(claim), "a wait is known to its session");
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         usage.add(Quota.Resource.WAITERS, -claim.lockCount());
         blocked.remove(claim);
@@ -191,17 +204,17 @@ final class Session {
 
     /** Returns a copy, in the order of the requests. */
     List<Claim> holds() {
-        return List.copyOf(holds.values());
+        return List.copyOf(holds);
     }
 
     /** Returns a copy, in the order of the requests. */
     List<Claim> waits() {
-        return List.copyOf(waits.values());
+        return List.copyOf(waits);
     }
 
     /** Returns a view of the waits with a number above the first, up to the last. */
     Collection<Claim> waitsBetween(long after, long upTo) {
-        return waits.subMap(after, false, upTo, true).values();
+        return waits.subSet(key(after), false, key(upTo), true);
     }
 
     SessionRecord toRecord() {
