@@ -186,7 +186,12 @@ final class Probes implements AutoCloseable {
         if (!call.isDone()) {
             return "waits";
         }
-        return call.isCompletedExceptionally() ? "is refused" : "is granted";
+        if (call.isCompletedExceptionally()) {
+            return "is refused";
+        }
+        Object result = call.join();
+        boolean isEmpty = result instanceof Optional<?> grant && grant.isEmpty();
+        return isEmpty || result.equals(false) ? "ends without the lock" : "is granted";
     }
 
     @Override
