@@ -48,6 +48,8 @@
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
+    <!-- For its copy of ASM. The version that AssertJ brings. -->
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <error-prone.version>2.42.0</error-prone.version>
     <!-- In the tests of embedded nodes, the version that the program has. -->
     <foreign-netty.version>4.2.20.Final</foreign-netty.version>

@@ -121,18 +121,15 @@ final class Recalls {
 
     private List<Grant> meantBy(Command.ForceRelease force, Lock lock) {
         Session session = force.namesSession() ? sessions.find(force.session()) : null;
-        Stream<Grant> holds;
-        if (session != null && session.holdCount() < lock.holdCount()) {
-            holds =
-                    session.holds().stream()
-                            .flatMap(claim -> Stream.ofNullable(lock.grantOf(claim)));
-        } else {
-            holds =
-                    (force.token() == 0
-                                    ? lock.grants()
-                                    : lock.withToken(force.token(), Integer.MAX_VALUE))
-                            .stream();
-        }
+        // Looks through the session's holds or the lock's, whichever are fewer.
+        int most = session == null ? Integer.MAX_VALUE : session.holdCount() + 1;
+        List<Grant> ofLock =
+                force.token() == 0 ? lock.grants(most) : lock.withToken(force.token(), most);
+        Stream<Grant> holds =
+                session != null && ofLock.size() == most
+                        ? session.holds().stream()
+                                .flatMap(claim -> Stream.ofNullable(lock.grantOf(claim)))
+                        : ofLock.stream();
         return holds.filter(force::isFor).toList();
     }
 

@@ -141,6 +141,13 @@ final class BulkLog {
         applyAll(closings.size(), closings::get);
     }
 
+    /** Applies stamps, as the leader would, until no work is left for them. */
+    void finishDeferredWork() {
+        for (int stamps = 0; stamps < 100 && machine.hasDeferredWork(clockMillis); stamps++) {
+            apply(new Command.Stamp());
+        }
+    }
+
     // -- snapshots
 
     byte[] snapshotBytes() throws IOException {

@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -30,7 +31,7 @@ final class HeapSize {
 
     /** Returns the bytes of all that the root reaches, but for classes and enum constants. */
     static long of(Object root) {
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(1 << 16));
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(root));
         long total = 0;
         while (!open.isEmpty()) {
@@ -59,7 +60,7 @@ final class HeapSize {
             }
             Layout layout = LAYOUTS.get(type);
             for (MethodHandle reference : layout.references()) {
-                push(reference.invoke(object), open);
+                push((Object) reference.invokeExact(object), open);
             }
             return layout.bytes();
         } catch (Throwable unreadable) {
@@ -86,7 +87,10 @@ final class HeapSize {
                     continue;
                 }
                 if (field.trySetAccessible()) {
-                    references.add(MethodHandles.lookup().unreflectGetter(field));
+                    references.add(
+                            MethodHandles.lookup()
+                                    .unreflectGetter(field)
+                                    .asType(MethodType.genericMethodType(1)));
                 } else if (!type.isHidden()) {
                     // The hidden classes are the JDK's comparators, which refer to no state.
                     references.add(getterInJdk(field));

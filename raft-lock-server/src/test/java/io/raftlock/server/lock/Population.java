@@ -208,12 +208,15 @@ enum Population {
                             () -> log.openAll(count, at -> "client-" + at);
                     case UNACKNOWLEDGED_ANSWERS ->
                             () -> {
-                                SessionId session = log.open();
+                                List<SessionId> sessions = log.openAll(count / 500, at -> "client");
                                 log.applyAll(
                                         count / 2,
                                         at ->
                                                 new Command.CancelAcquire(
-                                                        session, 2L * at + 2, 0, 2L * at + 1));
+                                                        sessions.get(at % sessions.size()),
+                                                        2L * at + 2,
+                                                        0,
+                                                        2L * at + 1));
                             };
                 };
         fill.run();
