@@ -140,7 +140,7 @@ final class Footprint {
 
     /** A string takes one byte for each character if all are in Latin-1, and two otherwise. */
     private static long ofText(String text) {
-        int length = text.length();
+        long length = text.length();
         for (int at = 0; at < text.length(); at++) {
             if (text.charAt(at) > 0xFF) {
                 length *= 2;
