@@ -97,7 +97,7 @@ final class MemoryGuard {
 
     private Decision decide(LockStateMachine state, Command command) {
         observe(state);
-        if (hasRoom() || !state.addsState(command)) {
+        if (hasRoom() || !(command instanceof Command.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
         }
         return state.footprintBytes() < limitBytes ? Decision.DELAY : Decision.REFUSE;
@@ -149,6 +149,10 @@ final class MemoryGuard {
                 bytes += bytes(other);
             }
             return bytes;
+        }
+        if (command instanceof Command.TakeUp takeUp) {
+            // Its hold takes the place of a reservation, but brings metadata of its own.
+            return bytes(takeUp.lock().metadata());
         }
         if (command instanceof Command.CountDown down) {
             return bytes(down.name());

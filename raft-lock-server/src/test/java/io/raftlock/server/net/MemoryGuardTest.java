@@ -9,6 +9,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -106,6 +107,26 @@ class MemoryGuardTest {
                                 new Request.ForceDelete(
                                         ADMIN_SECRET, List.of(new LockName("latch")), "")))
                 .isEqualTo(new Response.Deleted(1));
+    }
+
+    @Test
+    void aDetachedHoldCanBeTakenUpWithoutMetadata() {
+        LockName a = new LockName("a");
+        SessionId session = client.session();
+        long token = ((Response.Granted) client.acquire(1, "a", LockMode.MUTEX)).grant().token();
+        client.ask(new Request.DetachHold(session, 2, 0, a, 1, token, 60_000, 7));
+        fill();
+
+        assertThat(
+                        client.ask(
+                                new Request.TakeUp(
+                                        session, 3, 0, new LockRequest(a, 3, 0, "more"), token, 7)))
+                .isEqualTo(FULL);
+        assertThat(
+                        client.ask(
+                                new Request.TakeUp(
+                                        session, 4, 0, new LockRequest(a, 4, 0, ""), token, 7)))
+                .isInstanceOf(Response.Granted.class);
     }
 
     @Test
