@@ -92,7 +92,7 @@ final class NodeEvents implements LogListener {
         switch (notice.kind()) {
             case SESSION_STARTED -> sessionStarted((Notice.SessionStarted) notice);
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
-            case WAITER_GRANTED, HOLD_ENDED, HOLD_RECALLED -> {}
+            case WAITER_GRANTED, WAITER_REFUSED, HOLD_ENDED, HOLD_RECALLED -> {}
         }
         frontEnd.tell(notice);
     }

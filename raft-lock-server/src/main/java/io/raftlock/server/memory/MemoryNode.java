@@ -220,7 +220,7 @@ public final class MemoryNode implements AutoCloseable {
                 ticker.sessionStarted(started.session(), started.ttlMillis(), System.nanoTime());
             }
             case SESSION_ENDED -> ticker.sessionEnded(notice.session());
-            case WAITER_GRANTED, HOLD_ENDED, HOLD_RECALLED -> {}
+            case WAITER_GRANTED, WAITER_REFUSED, HOLD_ENDED, HOLD_RECALLED -> {}
         }
         frontEnd.tell(notice);
     }
