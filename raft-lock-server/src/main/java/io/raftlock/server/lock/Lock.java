@@ -7,6 +7,7 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -91,6 +92,11 @@ final class Lock {
             return holds.first(most);
         }
         return grant == null ? List.of() : List.of(grant);
+    }
+
+    /** Returns the holds without copying them. Valid until the next change. */
+    Iterator<Grant> holdIterator() {
+        return holds == null ? grants().iterator() : holds.stream().iterator();
     }
 
     /** Returns the hold that began first, or null if the lock is free. */

@@ -127,6 +127,9 @@ final class LockCommands {
         if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             objection = stored.objectionToLatch(claim.name(), acquire.lock().mode().limit());
         }
+        if (objection == null && wasWaiting(at, claim)) {
+            objection = ErrorCode.ALREADY_HELD;
+        }
         if (objection != null) {
             return new Outcome.Refused(objection);
         }
@@ -139,6 +142,15 @@ final class LockCommands {
             return grantAtOnce(at, session, claim);
         }
         return waitFor(session, claim, acquire.queue());
+    }
+
+    /**
+     * Whether this command has granted a wait of the same owner, by ending an expired hold. Its
+     * read hold and its write hold must not share a token, or a release could not tell them apart.
+     */
+    private boolean wasWaiting(LogPosition at, Claim claim) {
+        return claim.lock().mode().kind() == LockMode.Kind.READ_WRITE
+                && locks.findHold(claim.name(), claim.owner(), claims.tokenAt(at)) != null;
     }
 
     private Outcome grantAtOnce(LogPosition at, Session session, Claim claim) {

@@ -113,6 +113,9 @@ final class SetPassing {
             // set.
             boolean isExact = pass == null;
             if ((isExact && !claim.isUntimed()) || !waitsFor(set, claim, search, isExact)) {
+                if (isExact) {
+                    reviewMillis = Math.min(reviewMillis, passes.nextRoundMillis(set));
+                }
                 return false;
             }
             if (pass != null) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The holds of a lock that can have several, in the order of the log, and the reader that waits to
@@ -106,7 +107,11 @@ final class SharedHolds {
     }
 
     List<Grant> first(int most) {
-        return grants.values().stream().limit(most).map(HoldIndex.Aged::hold).toList();
+        return stream().limit(most).toList();
+    }
+
+    Stream<Grant> stream() {
+        return grants.values().stream().map(HoldIndex.Aged::hold);
     }
 
     /** Returns the hold that began first, or null if there is none. */

@@ -66,8 +66,10 @@ final class WaitWalk {
             if (lock.isFree() && head != null) {
                 open.addFirst(List.of(head).iterator());
             }
-            for (Grant hold : lock.grants(search.stepsLeft())) {
-                if (search.step() && isHold.test(hold)) {
+            Iterator<Grant> holds = lock.holdIterator();
+            while (holds.hasNext() && search.step()) {
+                Grant hold = holds.next();
+                if (isHold.test(hold)) {
                     return true;
                 }
                 follow(hold);

@@ -59,6 +59,18 @@ class ChangedRulesTest {
     }
 
     @Test
+    void anOwnerNeverGetsTheReadAndTheWriteLockWithOneToken() {
+        begin(NEW);
+        log.apply(b.acquire(true, new LockRequest(new LockName("rw"), 1, 100, "", LockMode.WRITE)));
+        Command.Acquire write = a.acquire("rw", 1, LockMode.WRITE);
+        log.apply(write);
+        log.advanceMillis(100);
+        assertThat(log.refusal(a.acquire("rw", 1, LockMode.READ)))
+                .isEqualTo(ErrorCode.ALREADY_HELD);
+        assertThat(log.holds(write)).isTrue();
+    }
+
+    @Test
     void theNumberInForceJudgesEveryRequest() {
         begin(NEW);
         assertThat(log.refusal(a.acquire("s", 1, LockMode.semaphore(4, 3))))

@@ -103,24 +103,24 @@ class SetPassingTest {
             log.apply(holder.cancel(held));
             held = next;
         }
-        assertThat(passes).as("one beside the older hold, and one for each lock").isEqualTo(3);
+        assertThat(passes).as("beside the older hold, back to a once, and on to b").isEqualTo(3);
     }
 
     @Test
     void aThreadThatIsBlockedAlwaysPassesAndAGrantAfterAPause() {
         Command.Acquire a = lock(holder, 1, "a");
         grant(sets, "a", "b", "c");
-        lock(holder, 1, "b");
+        lock(holder, 1, "c");
         log.apply(holder.cancel(a));
         for (int round = 0; round < 5; round++) {
-            Command.Acquire c = lock(holder, 1, "c");
-            assertThat(log.holds(c)).isTrue();
-            log.apply(holder.cancel(c));
+            Command.Acquire b = lock(holder, 1, "b");
+            assertThat(log.holds(b)).isTrue();
+            log.apply(holder.cancel(b));
         }
-        Command.Acquire c = grant(holder, "c");
-        stampAfter(249);
-        assertThat(log.waits(c)).isTrue();
-        stampAfter(250);
-        assertThat(log.holds(c)).isTrue();
+        Command.Acquire b = grant(holder, "b");
+        stampAfter(49);
+        assertThat(log.waits(b)).isTrue();
+        stampAfter(1);
+        assertThat(log.holds(b)).isTrue();
     }
 }

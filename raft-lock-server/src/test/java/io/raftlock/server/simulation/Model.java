@@ -453,6 +453,12 @@ final class Model {
         if (objection.isPresent()) {
             return new Outcome.Refused(objection.get());
         }
+        if (claim.lock().mode().kind() == LockMode.Kind.READ_WRITE
+                && locks.get(claim.name())
+                        .holdOf(claim.session(), claim.lock().owner(), epochBase + at)
+                        .isPresent()) {
+            return new Outcome.Refused(ErrorCode.ALREADY_HELD);
+        }
         if (locks.get(claim.name()).isOversized(claim)) {
             return new Outcome.Refused(ErrorCode.TOO_MANY_PERMITS);
         }

@@ -40,6 +40,7 @@ final class OrderedCaller {
     private final Random chance;
     private final boolean takesSets;
     private final boolean isTimed;
+    private final boolean isInNameOrder;
 
     /** Its owner if it is a thread, otherwise 0. */
     private final long thread;
@@ -48,7 +49,8 @@ final class OrderedCaller {
     private final ArrayDeque<Long> acquired = new ArrayDeque<>();
     private int tasksBegun;
 
-    OrderedCaller(Client client, Random chance, boolean takesSets) {
+    OrderedCaller(Client client, Random chance, boolean takesSets, boolean isInNameOrder) {
+        this.isInNameOrder = isInNameOrder;
         this.client = client;
         this.chance = chance;
         this.takesSets = takesSets;
@@ -124,9 +126,9 @@ final class OrderedCaller {
     }
 
     private LockRequest request(List<Integer> locks, long owner) {
-        // The order of the names is not the one in which they are locked.
+        int step = isInNameOrder ? 1 : 3;
         List<LockName> names =
-                locks.stream().map(lock -> new LockName("l" + lock * 3 % LOCKS)).toList();
+                locks.stream().map(lock -> new LockName("l" + lock * step % LOCKS)).toList();
         LockMode mode =
                 switch (locks.get(0)) {
                     case READ_WRITE_LOCK -> chance.nextBoolean() ? LockMode.READ : LockMode.WRITE;

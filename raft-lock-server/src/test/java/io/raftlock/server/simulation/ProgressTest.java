@@ -118,11 +118,15 @@ class ProgressTest {
         for (int at = 0; at <= seed % 3; at++) {
             clients.add(new OrderedCaller.Client(open(machine, at)));
         }
+        boolean isInNameOrder = seed % 2 == 0;
         List<OrderedCaller> callers = new ArrayList<>();
         for (int at = 0; at < 8; at++) {
             callers.add(
                     new OrderedCaller(
-                            clients.get(chance.nextInt(clients.size())), chance, at % 3 == 0));
+                            clients.get(chance.nextInt(clients.size())),
+                            chance,
+                            at % 3 == 0,
+                            isInNameOrder));
         }
         for (int step = 0;
                 step < MOST_STEPS && callers.stream().anyMatch(caller -> caller.finished() < 5);
@@ -133,6 +137,7 @@ class ProgressTest {
                         .as("seed %d: %s", seed, command)
                         .isNotInstanceOf(Outcome.Refused.class);
             } else if (callers.stream().allMatch(caller -> caller.isWaiting(machine))) {
+                assertThat(isInNameOrder).as("seed %d: all wait for a pause", seed).isFalse();
                 stampIfDue(machine, 250);
             }
         }
