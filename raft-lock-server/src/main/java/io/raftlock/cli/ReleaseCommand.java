@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Takes a lock from its holders, and waits until their holds have ended. */
 @Command(
@@ -107,6 +108,16 @@ final class ReleaseCommand extends LeaderCommand {
                             + "; nothing was changed: add --force to take it from its holders");
         }
         List<Hold> holds = holds(before);
+        if (holds.isEmpty() && hasUnlisted(before)) {
+            Request.ForceRelease request =
+                    new Request.ForceRelease(
+                            secret,
+                            before.lock().name(),
+                            token == null ? 0 : token,
+                            grace.toMillis(),
+                            why);
+            return releaseUnlisted(leader, request, before);
+        }
         if (holds.isEmpty()) {
             print("unchanged", holds, before, "nothing to do");
             return ExitCode.OK;
@@ -119,17 +130,47 @@ final class ReleaseCommand extends LeaderCommand {
                             secret, before.lock().name(), each, grace.toMillis(), why),
                     holds);
         }
-        LockView after = awaitEnd(leader, secret, holds);
-        if (isHeld(after, holds)) {
-            print("unfinished", holds, after, "not released yet, but the cluster goes on with it");
-            return ExitCode.NOT_FINISHED;
-        }
-        if (token == null && hasUnlisted(before)) {
+        Predicate<LockView> isOver = view -> !isHeld(view, holds);
+        LockView after = awaitEnd(leader, secret, isOver);
+        if (isOver.test(after) && token == null && hasUnlisted(before)) {
             print(
                     "unfinished",
                     holds,
                     after,
-                    "released the " + holds.size() + " oldest holds; repeat this for the others");
+                    "released the oldest holds; repeat this for the others");
+            return ExitCode.NOT_FINISHED;
+        }
+        return report(holds, after, isOver);
+    }
+
+    /**
+     * Ends holds of a lock that has too many to list. Their end cannot be seen, but such holds are
+     * never cached, so they are over when the cluster clock has passed their deadline.
+     */
+    private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView before)
+            throws InterruptedException {
+        Response answer =
+                leader.ask(
+                        session == null
+                                ? request
+                                : new Request.ForceReleaseOfSession(request, session));
+        if (LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
+            print("unchanged", List.of(), before, "nothing to do");
+            return ExitCode.OK;
+        }
+        LeaderCalls.expect(answer, Response.Done.class);
+        String secret = cluster.adminSecretIfAny();
+        long endMillis =
+                LockView.ask(leader, secret, name).clockMillis()
+                        + grace.toMillis()
+                        + ProtocolLimits.FORCED_STOP_MILLIS;
+        Predicate<LockView> isOver = view -> view.isFree() || view.clockMillis() > endMillis;
+        return report(List.of(), awaitEnd(leader, secret, isOver), isOver);
+    }
+
+    private int report(List<Hold> holds, LockView after, Predicate<LockView> isOver) {
+        if (!isOver.test(after)) {
+            print("unfinished", holds, after, "not released yet, but the cluster goes on with it");
             return ExitCode.NOT_FINISHED;
         }
         print("done", holds, after, "released the hold");
@@ -164,11 +205,6 @@ final class ReleaseCommand extends LeaderCommand {
     private List<Hold> holds(LockView view) {
         List<Hold> listed =
                 view.lock().holders().stream().filter(this::isMeant).map(Hold::of).toList();
-        if (listed.isEmpty() && hasUnlisted(view)) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "the hold is not among those that \"raft-lock lock\" lists: use end-session for a later one");
-        }
         if (token != null && session == null && listed.size() > 1) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -202,14 +238,14 @@ final class ReleaseCommand extends LeaderCommand {
                                         : holds.contains(Hold.of(holder)));
     }
 
-    private LockView awaitEnd(LeaderCalls leader, String secret, List<Hold> holds)
+    private LockView awaitEnd(LeaderCalls leader, String secret, Predicate<LockView> isOver)
             throws InterruptedException {
         Duration limit = wait == null ? grace.plus(USUAL_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();
         while (true) {
             LockView now = LockView.ask(leader, secret, name);
-            if (!isHeld(now, holds)
+            if (isOver.test(now)
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
                 return now;
             }

@@ -179,6 +179,27 @@ class LockCommandsTest {
     }
 
     @Test
+    void aHoldIsReleasedThoughItsLockHasTooManyToList() {
+        List<LockGrant> crowd =
+                IntStream.range(0, 2_000)
+                        .mapToObj(at -> billing.readWriteLock("crowded").readLock().acquireAsync())
+                        .toList()
+                        .stream()
+                        .map(CompletableFuture::join)
+                        .toList();
+        LockGrant late = stock.readWriteLock("crowded").readLock().acquire();
+        assertThat(run(0, "lock crowded").out()).doesNotContain("stock");
+        String release = "release crowded --force --session " + stock.sessionId().orElseThrow();
+
+        assertThat(run(0, release).out()).startsWith("released the hold");
+
+        assertThat(late.lost()).succeedsWithin(Patience.LONG);
+        assertThat(crowd).allMatch(LockGrant::isHeld);
+        assertThat(run(0, release).out()).startsWith("nothing to do");
+        crowd.stream().map(LockGrant::releaseAsync).toList().forEach(CompletableFuture::join);
+    }
+
+    @Test
     void allHoldsOfASharedTokenAreReleased() {
         holdsWithOneToken("together");
         assertThat(run(0, "release together --force").out()).endsWith("is free\n");

@@ -60,35 +60,11 @@ public final class RandomLog {
             log.stamp(10 + i * 10L);
             List<Command> batch = new ArrayList<>();
             for (int j = random.nextInt(5); j >= 0; j--) {
-                Command next = command(any(sessions));
-                if (!asksWhileWaiting(next, batch)) {
-                    batch.add(next);
-                }
+                batch.add(command(any(sessions)));
             }
-            log.append(batch.isEmpty() ? List.of(new Command.Stamp()) : batch);
+            log.append(batch);
             sent.addAll(batch);
         }
-    }
-
-    /**
-     * Whether an owner asks for the read-write lock while it may still wait for it. If the request
-     * ends an expired hold, the state machine can grant both with one token.
-     */
-    private boolean asksWhileWaiting(Command command, List<Command> batch) {
-        Stream<Claim> waiting =
-                Stream.concat(
-                        log.state().lock(READ_WRITE).stream()
-                                .flatMap(lock -> lock.waiters().stream()),
-                        batch.stream().flatMap(RandomLog::readOrWrite));
-        return readOrWrite(command)
-                .anyMatch(claim -> waiting.anyMatch(other -> Sharing.isSameOwner(claim, other)));
-    }
-
-    private static Stream<Claim> readOrWrite(Command command) {
-        return command instanceof Command.Acquire acquire
-                        && acquire.lock().name().equals(READ_WRITE)
-                ? Stream.of(new Claim(acquire.session(), acquire.number(), acquire.lock()))
-                : Stream.empty();
     }
 
     private Command command(SessionId session) {
