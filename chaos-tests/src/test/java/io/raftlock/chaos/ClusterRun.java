@@ -19,8 +19,21 @@ final class ClusterRun {
     }
 
     static void onThreeNodes(String folder, List<String> yaml, Body body) throws Exception {
+        run(ProcessCluster.layOut(path(folder), NODES, yaml), body);
+    }
+
+    static void onThreeNodes(String folder, List<String> yaml, List<String> jvmFlags, Body body)
+            throws Exception {
+        run(ProcessCluster.layOut(path(folder), NODES, yaml, jvmFlags), body);
+    }
+
+    private static Path path(String folder) {
         Path root = Path.of(System.getProperty("raftlock.chaos.folder", "target/chaos"));
-        try (ProcessCluster cluster = ProcessCluster.layOut(root.resolve(folder), NODES, yaml)) {
+        return root.resolve(folder);
+    }
+
+    private static void run(ProcessCluster cluster, Body body) throws Exception {
+        try (cluster) {
             try {
                 cluster.start();
                 body.run(cluster);

@@ -1,0 +1,151 @@
+package io.raftlock.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.testkit.cluster.NodeProcess;
+import io.raftlock.testkit.cluster.ProcessCluster;
+import io.raftlock.testkit.host.Await;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * A client without a quota fills nodes that have small heaps, and none of them runs out of memory.
+ */
+class MemoryLimitIT {
+    private static final List<String> SNAPSHOTS_OFTEN =
+            List.of("snapshot:", "  interval: 1s", "  margin: 1");
+    private static final List<String> SMALL_HEAP =
+            List.of(
+                    "-Xmx48m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+ExitOnOutOfMemoryError");
+    private static final Pattern SNAPSHOT_TAKEN = Pattern.compile("Snapshot taken at entry (\\d+)");
+    private static final int BATCH = 2_000;
+
+    /** More than fit into the heap. */
+    private static final int MAX_LOCKS = 500_000;
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "480, 1000"})
+    void aFullClusterRefusesNewLocksAndSurvivesRestarts(int nameLength, int metadataLength)
+            throws Exception {
+        AcquireOptions options =
+                AcquireOptions.defaults()
+                        .minHold(Duration.ofDays(1))
+                        .metadata("m".repeat(metadataLength));
+        ClusterRun.onThreeNodes(
+                "memory-limit-" + nameLength,
+                SNAPSHOTS_OFTEN,
+                SMALL_HEAP,
+                cluster -> run(cluster, "x".repeat(nameLength), options));
+    }
+
+    private static void run(ProcessCluster cluster, String padding, AcquireOptions options) {
+        NodeProcess absent = cluster.awaitFollower(Patience.LONG);
+        absent.kill();
+        try (RaftLockClient bystander = client(cluster)) {
+            LockGrant held = bystander.lock("held").acquire();
+            try (RaftLockClient greedy = client(cluster)) {
+                fill(greedy, padding, options);
+                // The refusal has acknowledged answers, which leaves room for a few locks.
+                assertThatExceptionOfType(LockRefusedException.class)
+                        .isThrownBy(
+                                () ->
+                                        IntStream.range(0, 10)
+                                                .forEach(at -> bystander.lock("late/" + at).lock()))
+                        .withMessageContaining("memory limit");
+                awaitSnapshots(cluster);
+
+                // One node installs the leader's snapshot, and then all restart from their own.
+                cluster.start();
+                cluster.awaitAgreement();
+                assertThat(absent.log()).contains("Snapshot loaded");
+                cluster.nodes().forEach(NodeProcess::kill);
+                cluster.start();
+                cluster.awaitAgreement();
+
+                held.release();
+            }
+            assertThat(bystander.describe("held")).isEmpty();
+            Await.until(
+                    "the closed session has made room",
+                    Patience.LONG,
+                    () -> bystander.lock("new").tryLock());
+        }
+        assertThat(cluster.nodes()).allMatch(NodeProcess::isRunning);
+    }
+
+    private static RaftLockClient client(ProcessCluster cluster) {
+        return RaftLockClient.builder()
+                .endpoints(cluster.endpoints())
+                .sessionTtl(Duration.ofMinutes(10))
+                .build();
+    }
+
+    /** Leaves reservations until the cluster refuses, and then holds what still fits. */
+    private static void fill(RaftLockClient client, String padding, AcquireOptions options) {
+        IntStream.range(0, 100).forEach(at -> client.lock("before/" + at).lock());
+        assertThatExceptionOfType(CompletionException.class)
+                .isThrownBy(
+                        () ->
+                                IntStream.range(0, MAX_LOCKS / BATCH)
+                                        .forEach(
+                                                batch ->
+                                                        reserve(
+                                                                client,
+                                                                padding + batch + "/",
+                                                                options)))
+                .withMessageContaining("memory limit");
+        assertThatExceptionOfType(LockRefusedException.class)
+                .isThrownBy(
+                        () ->
+                                IntStream.range(0, MAX_LOCKS)
+                                        .forEach(at -> client.lock("after/" + at).lock()))
+                .matches(refused -> refused.code() == RefusalCode.LIMIT_REACHED);
+    }
+
+    private static void reserve(RaftLockClient client, String prefix, AcquireOptions options) {
+        CompletableFuture.allOf(
+                        IntStream.range(0, BATCH)
+                                .mapToObj(
+                                        at ->
+                                                client.lock(prefix + at)
+                                                        .acquireAsync(options)
+                                                        .thenCompose(LockGrant::releaseAsync))
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    private static void awaitSnapshots(ProcessCluster cluster) {
+        long entry = cluster.awaitAgreement().appliedIndex();
+        Await.until(
+                "the nodes have snapshots of the full state",
+                Patience.LONG,
+                () ->
+                        cluster.nodes().stream()
+                                .filter(NodeProcess::isRunning)
+                                .allMatch(node -> hasSnapshot(node, entry)));
+    }
+
+    private static boolean hasSnapshot(NodeProcess node, long entry) {
+        return SNAPSHOT_TAKEN
+                .matcher(node.log())
+                .results()
+                .anyMatch(taken -> Long.parseLong(taken.group(1)) >= entry);
+    }
+}
