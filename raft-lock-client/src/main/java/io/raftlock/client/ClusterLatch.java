@@ -96,6 +96,9 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
             return true;
         } catch (SessionExpiredException lost) {
             return false;
+        } catch (LockRefusedException refused) {
+            requireOpenDespite(refused);
+            return true;
         }
     }
 
@@ -112,7 +115,17 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
                 return isOpen;
             } catch (SessionExpiredException lost) {
                 left = longest.minusNanos(commands.nanoTime() - since);
+            } catch (LockRefusedException refused) {
+                requireOpenDespite(refused);
+                return true;
             }
+        }
+    }
+
+    /** Quotas and the memory limit bound waits, and an open latch needs none. */
+    private void requireOpenDespite(LockRefusedException refused) {
+        if (refused.code() != RefusalCode.LIMIT_REACHED || remaining() > 0) {
+            throw refused;
         }
     }
 

@@ -289,13 +289,13 @@ final class SessionAcquires {
         if (call == null) {
             return;
         }
-        LockMode.Kind kind = call.lock().mode().kind();
-        boolean mayBeRefused = kind == LockMode.Kind.SEMAPHORE || call.lock().maxHoldMillis() == 0;
-        if (kind == LockMode.Kind.LATCH) {
+        // A lease may have been granted and have run out, and one call must not be granted twice.
+        boolean wasRefused = call.lock().maxHoldMillis() == 0;
+        if (call.lock().mode().kind() == LockMode.Kind.LATCH) {
             // Asking again would wait for a new latch of the same name.
             ended(call);
             call.fail(() -> Messages.latchEnded(call.name()));
-        } else if (mayBeRefused && mayResubmit(call)) {
+        } else if (wasRefused && mayResubmit(call)) {
             // The cluster repeats its refusal, if that still applies.
             resubmit(call);
         } else {

@@ -91,6 +91,38 @@ class RefusedWaitTest extends SimulatedClient {
     }
 
     @Test
+    void aLeaseThatMayHaveRunOutIsNotAskedForAgain() {
+        DistributedSemaphore one = client.semaphore("s", 1);
+        one.acquireAsync();
+        CompletableFuture<LockGrant> waiter =
+                one.acquireAsync(1, AcquireOptions.defaults().maxHold(Duration.ofMillis(300)));
+        loop.advance(ROUND_TRIP);
+        long asked = lastAcquire();
+        loseThePush(null);
+        assertThat(failureOf(waiter)).isInstanceOf(LockLostException.class);
+        assertThat(lastAcquire()).isEqualTo(asked);
+    }
+
+    @Test
+    void anOpenLatchIsAwaitedThoughALimitRefusesWaits() throws Exception {
+        DistributedLatch latch = client.latch("import", 2);
+        int[] remaining = {0};
+        cluster.answersInstead =
+                request -> {
+                    if (request instanceof Request.CountDown) {
+                        return new Response.Counted(remaining[0]);
+                    }
+                    return request instanceof Request.Acquire
+                            ? new Response.Refused(ErrorCode.LIMIT_REACHED, "quota")
+                            : null;
+                };
+        assertThat(thread.call(() -> latch.await(Duration.ofHours(1)))).isTrue();
+        remaining[0] = 1;
+        assertThatThrownBy(() -> thread.call(() -> latch.await(Duration.ofHours(1))))
+                .hasStackTraceContaining("quota");
+    }
+
+    @Test
     void aWaiterForALockLearnsOfAMissedRefusalByAskingAgain() {
         cluster.strangerLocks("k");
         CompletableFuture<LockGrant> waiter = lock.acquireAsync();

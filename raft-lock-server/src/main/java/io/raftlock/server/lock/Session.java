@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
@@ -139,7 +140,7 @@ final class Session {
         return waits.contains(key(number));
     }
 
-    private @Nullable Claim find(TreeSet<Claim> claims, long number) {
+    private @Nullable Claim find(NavigableSet<Claim> claims, long number) {
         Claim next = claims.ceiling(key(number));
         return next != null && next.number() == number ? next : null;
     }

@@ -241,7 +241,7 @@ final class RandomLog {
     }
 
     private long millis() {
-        return 1 + chance.nextInt(600);
+        return 1L + chance.nextInt(600);
     }
 
     private boolean isFormat6() {
