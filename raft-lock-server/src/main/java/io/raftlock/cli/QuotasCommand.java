@@ -6,24 +6,19 @@ import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
-import io.raftlock.server.config.PrintableText;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Shows and changes the quotas of a cluster, with a method for each command. */
 @Command(
@@ -88,22 +83,9 @@ final class QuotasCommand {
     }
 
     /** The resources, as they are typed. */
-    static final class Resources implements ITypeConverter<Quota.Resource>, Iterable<String> {
-        @Override
-        public Quota.Resource convert(String text) {
-            for (Quota.Resource each : Quota.Resource.values()) {
-                if (QuotaList.word(each).equals(text)) {
-                    return each;
-                }
-            }
-            throw new TypeConversionException(
-                    "found %s, expected one of %s"
-                            .formatted(PrintableText.quoted(text), String.join(", ", this)));
-        }
-
-        @Override
-        public Iterator<String> iterator() {
-            return Stream.of(Quota.Resource.values()).map(QuotaList::word).iterator();
+    static final class Resources extends WordConverter<Quota.Resource> {
+        Resources() {
+            super(Quota.Resource.values(), QuotaList::word);
         }
     }
 

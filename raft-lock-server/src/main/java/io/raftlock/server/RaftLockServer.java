@@ -12,6 +12,7 @@ import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.ConnectedSessions;
 import io.raftlock.server.net.FrontEnd;
+import io.raftlock.server.net.StateLimit;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.GroupSettings;

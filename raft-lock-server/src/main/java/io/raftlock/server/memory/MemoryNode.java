@@ -1,7 +1,6 @@
 package io.raftlock.server.memory;
 
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.StateLimit;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
@@ -10,6 +9,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.ConnectedSessions;
 import io.raftlock.server.net.FrontEnd;
+import io.raftlock.server.net.StateLimit;
 import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.LeaderTime;
 import io.raftlock.server.session.SessionTicker;

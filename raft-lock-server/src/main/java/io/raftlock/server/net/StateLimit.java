@@ -1,4 +1,4 @@
-package io.raftlock.server;
+package io.raftlock.server.net;
 
 /** How much of the heap the replicated state may take, unless the configuration says it. */
 public final class StateLimit {
