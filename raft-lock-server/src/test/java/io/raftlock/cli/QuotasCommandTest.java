@@ -171,7 +171,7 @@ class QuotasCommandTest {
                 "set locks 1 --client a --prefix b | say whom the quota is for",
                 "set locks -1 --client a | found a limit of -1",
                 "set memory 1 --client a | expected one of connections, sessions",
-                "set sessions 1 --prefix a | a prefix has quotas of locks and waiters only"
+                "set sessions 1 --prefix a | a prefix has quotas of locks, waiters, latches and semaphores only"
             })
     void aMistakeIsExplained(String words, String sentence) {
         assertThat(run(words)).isEqualTo(ExitCode.CANNOT_START);
