@@ -26,8 +26,10 @@ import java.util.stream.IntStream;
  * A client without a quota fills nodes that have small heaps, and none of them runs out of memory.
  */
 class MemoryLimitIT {
+    /** The margin keeps the entries that are written while a follower installs a snapshot. */
     private static final List<String> SNAPSHOTS_OFTEN =
-            List.of("snapshot:", "  interval: 1s", "  margin: 1");
+            List.of("snapshot:", "  interval: 1s", "  margin: 40");
+
     private static final List<String> SMALL_HEAP =
             List.of(
                     "-Xmx48m",
@@ -62,11 +64,11 @@ class MemoryLimitIT {
             LockGrant held = bystander.lock("held").acquire();
             try (RaftLockClient greedy = client(cluster)) {
                 fill(greedy, padding, options);
-                // The refusal has acknowledged answers, which leaves room for a few locks.
+                // The answers of the last batch have been acknowledged, which leaves some room.
                 assertThatExceptionOfType(LockRefusedException.class)
                         .isThrownBy(
                                 () ->
-                                        IntStream.range(0, 10)
+                                        IntStream.range(0, 2 * BATCH)
                                                 .forEach(at -> bystander.lock("late/" + at).lock()))
                         .withMessageContaining("memory limit");
                 awaitSnapshots(cluster);
