@@ -331,7 +331,7 @@ final class AcquireCall extends NumberedRequest {
                     in,
                     number(),
                     answeredUpTo,
-                    spec.lock(),
+                    options().replacesMinHold() ? lock() : lock().keepingMinHold(),
                     detached.token().value(),
                     detached.secret());
         }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class AcquireOptions {
     private static final AcquireOptions DEFAULTS =
-            new AcquireOptions(0, 0, "", null, null, 0, false, null);
+            new AcquireOptions(0, 0, "", null, null, 0, false, null, false);
     private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
     private final long minHoldMillis;
@@ -42,6 +42,8 @@ public final class AcquireOptions {
     /** Null for that of the client. */
     private final @Nullable Duration cacheFor;
 
+    private final boolean replacesMinHold;
+
     private AcquireOptions(
             long minHoldMillis,
             long maxHoldMillis,
@@ -50,7 +52,8 @@ public final class AcquireOptions {
             @Nullable UnavailablePolicy whenUnavailable,
             long owner,
             boolean isPatient,
-            @Nullable Duration cacheFor) {
+            @Nullable Duration cacheFor,
+            boolean replacesMinHold) {
         if (maxHoldMillis != 0 && maxHoldMillis < minHoldMillis) {
             throw new IllegalArgumentException(
                     "maxHold must not be less than minHold, but was %d ms and %d ms"
@@ -64,6 +67,7 @@ public final class AcquireOptions {
         this.owner = owner;
         this.isPatient = isPatient;
         this.cacheFor = cacheFor;
+        this.replacesMinHold = replacesMinHold;
     }
 
     /** Returns the default options: a hold lasts as long as its session, and has no metadata. */
@@ -88,7 +92,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     /**
@@ -111,7 +116,29 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
+    }
+
+    /**
+     * Returns options with which {@link RaftLockClient#takeUp} ends the {@link #minHold} that the
+     * detached hold had, so that only that of these options counts. Other calls ignore this.
+     */
+    public AcquireOptions replacingMinHold() {
+        return new AcquireOptions(
+                minHoldMillis,
+                maxHoldMillis,
+                metadata,
+                onProgress,
+                whenUnavailable,
+                owner,
+                isPatient,
+                cacheFor,
+                true);
+    }
+
+    boolean replacesMinHold() {
+        return replacesMinHold;
     }
 
     /**
@@ -158,7 +185,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     /**
@@ -177,7 +205,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     /**
@@ -196,7 +225,8 @@ public final class AcquireOptions {
                 policy,
                 owner,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     /**
@@ -221,7 +251,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 number,
                 isPatient,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     /**
@@ -246,7 +277,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 isPatient,
-                requireCacheTime(time));
+                requireCacheTime(time),
+                replacesMinHold);
     }
 
     static Duration requireCacheTime(Duration time) {
@@ -277,7 +309,8 @@ public final class AcquireOptions {
                 whenUnavailable,
                 owner,
                 true,
-                cacheFor);
+                cacheFor,
+                replacesMinHold);
     }
 
     boolean isPatient() {

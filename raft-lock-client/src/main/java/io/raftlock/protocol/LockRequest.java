@@ -56,6 +56,19 @@ public record LockRequest(
         return withUntimed(true);
     }
 
+    /**
+     * Returns the same request for a take-up that inherits the minimum hold of its reservation. A
+     * take-up never waits, so the flag of untimed waits says that; older clients never set it.
+     */
+    public LockRequest keepingMinHold() {
+        return withUntimed(true);
+    }
+
+    /** Whether a take-up with this request inherits the minimum hold of its reservation. */
+    public boolean keepsMinHold() {
+        return terms.isUntimed();
+    }
+
     private LockRequest withUntimed(boolean isUntimed) {
         return with(
                 AcquireTerms.of(terms.minHoldMillis(), terms.others(), isUntimed)

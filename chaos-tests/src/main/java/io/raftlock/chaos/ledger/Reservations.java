@@ -44,7 +44,9 @@ final class Reservations {
      */
     void takenUp(Claim claim, Reservation reservation) {
         takenUp.put(claim, reservation);
-        minEnds.merge(claim, reservation.minEndMillis(), Math::max);
+        if (claim.lock().keepsMinHold()) {
+            minEnds.merge(claim, reservation.minEndMillis(), Math::max);
+        }
     }
 
     /** Reserves the lock of a hold until that time, or to the end of its minimum hold. */

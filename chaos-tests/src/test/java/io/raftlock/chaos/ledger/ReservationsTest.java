@@ -24,7 +24,7 @@ class ReservationsTest {
     private final HoldTracker holds = new HoldTracker();
 
     private static Claim claim(long number, long minHoldMillis) {
-        AcquireTerms terms = AcquireTerms.of(minHoldMillis, List.of(), false);
+        AcquireTerms terms = AcquireTerms.of(minHoldMillis, List.of(), true);
         return new Claim(SESSION, number, new LockRequest(K, number, 0, "", LockMode.MUTEX, terms));
     }
 

@@ -35,6 +35,9 @@ import java.util.Optional;
 public final class RaftLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
 
+    /** Unlocking and extending replace the time for which the lock was to stay taken. */
+    private static final AcquireOptions NEW_TIMES = AcquireOptions.defaults().replacingMinHold();
+
     private final RaftLockClient client;
     private final String prefix;
 
@@ -82,7 +85,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
      * detached.
      */
     private static AcquireOptions keptFor(Duration time) {
-        return AcquireOptions.defaults().minHold(time).metadata("locked by " + Utils.getHostname());
+        return NEW_TIMES.minHold(time).metadata("locked by " + Utils.getHostname());
     }
 
     /** A lock that no session holds: whoever ends or extends it takes it up first. */
@@ -100,7 +103,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
             Duration age = Duration.ofNanos(System.nanoTime() - sinceNanos);
             Duration left = lockConfiguration.getLockAtLeastFor().minus(age);
             boolean isFree = left.isNegative() || left.isZero();
-            client.takeUp(hold, isFree ? AcquireOptions.defaults() : keptFor(left))
+            client.takeUp(hold, isFree ? NEW_TIMES : keptFor(left))
                     .ifPresentOrElse(LockGrant::close, this::warn);
         }
 

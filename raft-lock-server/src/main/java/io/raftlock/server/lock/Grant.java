@@ -121,7 +121,10 @@ public record Grant(
                 sinceMillis,
                 deadlineMillis,
                 spare,
-                new Handover("", reservation.minEndMillis(), reservation));
+                new Handover(
+                        "",
+                        claim.lock().keepsMinHold() ? reservation.minEndMillis() : 0,
+                        reservation));
     }
 
     /** Returns the reservation that this hold has replaced, or null. */

@@ -137,12 +137,31 @@ class ChangedRulesTest {
                                 AcquireTerms.of(9_000, List.of(), false))));
         for (int round = 0; round < 2; round++) {
             long token = log.hold("m").token();
-            log.applyEntry(a.detach("m", token, 100, 7), a.takeUp("m", token, 7));
+            log.applyEntry(
+                    a.detach("m", token, 100, 7),
+                    a.takeUp(
+                            new LockRequest(new LockName("m"), 1, 0, "").keepingMinHold(),
+                            token,
+                            7));
             log.restart();
         }
         log.apply(a.release("m", log.hold("m").token()));
         assertThat(log.machine().oldestHold(new LockName("m")).map(Grant::deadlineMillis))
                 .isEqualTo(format == NEW ? Optional.of(9_000L) : Optional.empty());
+    }
+
+    /** The ShedLock provider of the last release unlocks like this. */
+    @Test
+    void aTakeUpThatDoesNotAskToKeepTheMinimumHoldEndsIt() {
+        begin(NEW);
+        AcquireTerms terms = AcquireTerms.of(9_000, List.of(), false);
+        log.apply(
+                a.acquire(
+                        true, new LockRequest(new LockName("m"), 1, 0, "", LockMode.MUTEX, terms)));
+        long token = log.hold("m").token();
+        log.applyEntry(a.detach("m", token, 9_000, 7), a.takeUp("m", token, 7));
+        log.apply(a.release("m", log.hold("m").token()));
+        assertThat(log.snapshot().locks()).isEmpty();
     }
 
     @Test

@@ -539,7 +539,13 @@ final class Model {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
         locks.end(reserved.get());
-        return grant(at, claim, new Handover("", handover.minEndMillis(), reserved.get()));
+        return grant(
+                at,
+                claim,
+                new Handover(
+                        "",
+                        takeUp.lock().keepsMinHold() ? handover.minEndMillis() : 0,
+                        reserved.get()));
     }
 
     private Outcome expireHold(long at, Command.ExpireHold expire) {

@@ -135,7 +135,13 @@ final class RandomLog {
         if (hold.isReservation() && oneIn(2)) {
             LockRequest lock =
                     new LockRequest(name, chance.nextInt(4), oneIn(3) ? millis() : 0, "");
-            return new Command.TakeUp(session, number, upTo, lock, hold.token(), owner);
+            return new Command.TakeUp(
+                    session,
+                    number,
+                    upTo,
+                    oneIn(3) ? lock : lock.keepingMinHold(),
+                    hold.token(),
+                    owner);
         }
         return switch (chance.nextInt(14)) {
             case 0 ->

@@ -235,6 +235,7 @@ final class SimThread {
     private void takeUp(DetachedHold detached) {
         stage = Stage.ASKED;
         lock = new LockRequest(detached.name(), owner, maxHoldMillis(), "");
+        lock = detached.token() % 3 == 0 ? lock : lock.keepingMinHold();
         long answered = session.answeredUpTo();
         number = session.nextNumber();
         claim(
