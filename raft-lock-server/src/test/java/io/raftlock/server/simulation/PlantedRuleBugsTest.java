@@ -7,12 +7,15 @@ import io.raftlock.server.mutation.SourceChange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Bugs that the checks of snapshot equivalence and of progress have to find. */
 class PlantedRuleBugsTest {
     private static final int RUNS = 300;
+
+    /** A bug that a single seed finds would slip through after the next change of the logs. */
+    private static final int FINDS = 3;
 
     private enum Check {
         EQUIVALENCE(SnapshotEquivalenceTest.class, "aRestartAtAnyEntryChangesNothing"),
@@ -76,10 +79,13 @@ class PlantedRuleBugsTest {
     void aPlantedBugIsFound(Bug bug) throws Exception {
         MutatedServer server =
                 MutatedServer.with(new SourceChange(bug.file, List.of(bug.before, bug.after)));
-        Optional<String> found = Optional.empty();
-        for (int seed = 1; seed <= RUNS && found.isEmpty(); seed++) {
-            found = server.run(bug.check.test, bug.check.method, seed);
+        List<String> found = new ArrayList<>();
+        for (int seed = 1; seed <= RUNS && found.size() < FINDS; seed++) {
+            server.run(bug.check.test, bug.check.method, seed).ifPresent(found::add);
         }
-        assertThat(found).hasValueSatisfying(why -> assertThat(why).contains("seed "));
+        assertThat(found)
+                .as("finds of %s", bug)
+                .hasSize(FINDS)
+                .allMatch(why -> why.contains("seed "));
     }
 }

@@ -167,6 +167,14 @@ final class RandomLog {
     private Command storedChange() {
         SessionId session = anySession();
         long number = ++lastNumber;
+        List<Claim> large = waits().stream().filter(RandomLog::wantsSeveralPermits).toList();
+        if (!large.isEmpty() && oneIn(2)) {
+            // Chance alone seldom shrinks a semaphore below a request that waits for it.
+            Claim wait = any(large);
+            int permits = wait.lock().mode().permits() - 1;
+            return new Command.ResizeSemaphore(
+                    session, number, acknowledged(), wait.name(), permits, 0);
+        }
         LockMode.Kind kind = oneIn(3) ? LockMode.Kind.SEMAPHORE : LockMode.Kind.LATCH;
         if (isFormat6() && oneIn(6)) {
             return oneIn(2)
@@ -192,9 +200,17 @@ final class RandomLog {
                         lifetimeMillis);
     }
 
+    private static boolean wantsSeveralPermits(Claim claim) {
+        LockMode mode = claim.lock().mode();
+        return mode.kind() == LockMode.Kind.SEMAPHORE && mode.permits() > 1;
+    }
+
+    private List<Claim> waits() {
+        return state.locks().stream().flatMap(lock -> lock.waiters().stream()).toList();
+    }
+
     private Command otherChange() {
-        List<Claim> waits =
-                state.locks().stream().flatMap(lock -> lock.waiters().stream()).toList();
+        List<Claim> waits = waits();
         int roll = chance.nextInt(12);
         if (roll < 3 && !waits.isEmpty()) {
             Claim wait = any(waits);
