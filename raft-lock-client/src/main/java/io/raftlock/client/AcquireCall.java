@@ -37,6 +37,9 @@ final class AcquireCall extends NumberedRequest {
     private Runnable whenHeld = () -> {};
 
     /** Set before any other thread has the call. */
+    private @Nullable Supplier<RuntimeException> unavailable;
+
+    /** Set before any other thread has the call. */
     private long begunNanos;
 
     /**
@@ -212,9 +215,22 @@ final class AcquireCall extends NumberedRequest {
 
     private void end() {
         Supplier<RuntimeException> failure = failure();
+        if (failure == null && !isKnownToBeTaken()) {
+            failure = unavailable;
+        }
         if (failure == null ? complete(Optional.empty()) : fail(failure)) {
             onTimeout.run();
         }
+    }
+
+    private boolean isKnownToBeTaken() {
+        ClientSession in = session();
+        return stage == Stage.QUEUED && in != null && in.hasLeader();
+    }
+
+    /** Sets how the call fails if its time is up and the cluster has not said why. */
+    void failIfUnavailable(Supplier<RuntimeException> exception) {
+        unavailable = exception;
     }
 
     private @Nullable Supplier<RuntimeException> failure() {

@@ -22,8 +22,7 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class AcquireOptions {
-    private static final AcquireOptions DEFAULTS =
-            new AcquireOptions(0, 0, "", null, null, 0, false, null, false);
+    private static final AcquireOptions DEFAULTS = new AcquireOptions(new Draft());
     private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
     private final long minHoldMillis;
@@ -44,30 +43,54 @@ public final class AcquireOptions {
 
     private final boolean replacesMinHold;
 
-    private AcquireOptions(
-            long minHoldMillis,
-            long maxHoldMillis,
-            String metadata,
-            @Nullable Consumer<? super QueuePosition> onProgress,
-            @Nullable UnavailablePolicy whenUnavailable,
-            long owner,
-            boolean isPatient,
-            @Nullable Duration cacheFor,
-            boolean replacesMinHold) {
+    private final boolean failsIfUnavailable;
+
+    /** The values of options that are being made. */
+    private static final class Draft {
+        long minHoldMillis;
+        long maxHoldMillis;
+        String metadata = "";
+        @Nullable Consumer<? super QueuePosition> onProgress;
+        @Nullable UnavailablePolicy whenUnavailable;
+        long owner;
+        boolean isPatient;
+        @Nullable Duration cacheFor;
+        boolean replacesMinHold;
+        boolean failsIfUnavailable;
+    }
+
+    private AcquireOptions(Draft draft) {
+        minHoldMillis = draft.minHoldMillis;
+        maxHoldMillis = draft.maxHoldMillis;
+        metadata = draft.metadata;
+        onProgress = draft.onProgress;
+        whenUnavailable = draft.whenUnavailable;
+        owner = draft.owner;
+        isPatient = draft.isPatient;
+        cacheFor = draft.cacheFor;
+        replacesMinHold = draft.replacesMinHold;
+        failsIfUnavailable = draft.failsIfUnavailable;
         if (maxHoldMillis != 0 && maxHoldMillis < minHoldMillis) {
             throw new IllegalArgumentException(
                     "maxHold must not be less than minHold, but was %d ms and %d ms"
                             .formatted(maxHoldMillis, minHoldMillis));
         }
-        this.minHoldMillis = minHoldMillis;
-        this.maxHoldMillis = maxHoldMillis;
-        this.metadata = metadata;
-        this.onProgress = onProgress;
-        this.whenUnavailable = whenUnavailable;
-        this.owner = owner;
-        this.isPatient = isPatient;
-        this.cacheFor = cacheFor;
-        this.replacesMinHold = replacesMinHold;
+    }
+
+    private AcquireOptions with(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        draft.minHoldMillis = minHoldMillis;
+        draft.maxHoldMillis = maxHoldMillis;
+        draft.metadata = metadata;
+        draft.onProgress = onProgress;
+        draft.whenUnavailable = whenUnavailable;
+        draft.owner = owner;
+        draft.isPatient = isPatient;
+        draft.cacheFor = cacheFor;
+        draft.replacesMinHold = replacesMinHold;
+        draft.failsIfUnavailable = failsIfUnavailable;
+        change.accept(draft);
+        return new AcquireOptions(draft);
     }
 
     /** Returns the default options: a hold lasts as long as its session, and has no metadata. */
@@ -84,16 +107,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions maxHold(Duration longest) {
         Objects.requireNonNull(longest, "longest");
-        return new AcquireOptions(
-                minHoldMillis,
-                holdMillis("maxHold", longest),
-                metadata,
-                onProgress,
-                whenUnavailable,
-                owner,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.maxHoldMillis = holdMillis("maxHold", longest));
     }
 
     /**
@@ -108,16 +122,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions minHold(Duration shortest) {
         Objects.requireNonNull(shortest, "shortest");
-        return new AcquireOptions(
-                holdMillis("minHold", shortest),
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                whenUnavailable,
-                owner,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.minHoldMillis = holdMillis("minHold", shortest));
     }
 
     /**
@@ -125,16 +130,7 @@ public final class AcquireOptions {
      * detached hold had, so that only that of these options counts. Other calls ignore this.
      */
     public AcquireOptions replacingMinHold() {
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                whenUnavailable,
-                owner,
-                isPatient,
-                cacheFor,
-                true);
+        return with(next -> next.replacesMinHold = true);
     }
 
     boolean replacesMinHold() {
@@ -177,16 +173,7 @@ public final class AcquireOptions {
     public AcquireOptions metadata(String text) {
         Objects.requireNonNull(text, "text");
         String checked = Arguments.requireShort(text, "metadata");
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                checked,
-                onProgress,
-                whenUnavailable,
-                owner,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.metadata = checked);
     }
 
     /**
@@ -197,16 +184,7 @@ public final class AcquireOptions {
      * @param listener receives the initial place
      */
     public AcquireOptions onProgress(Consumer<? super QueuePosition> listener) {
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                listener,
-                whenUnavailable,
-                owner,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.onProgress = listener);
     }
 
     /**
@@ -217,16 +195,21 @@ public final class AcquireOptions {
      */
     public AcquireOptions whenUnavailable(UnavailablePolicy policy) {
         Objects.requireNonNull(policy, "policy");
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                policy,
-                owner,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.whenUnavailable = policy);
+    }
+
+    /**
+     * Makes an acquire with a time limit tell a taken lock from an outage. It ends without the lock
+     * only if the cluster has said that the lock is taken, and a leader still serves the client
+     * when the time is up. Otherwise it fails with {@link ClusterUnavailableException}, as it may
+     * if the time is too short to connect.
+     */
+    public AcquireOptions failIfUnavailable() {
+        return with(next -> next.failsIfUnavailable = true);
+    }
+
+    boolean failsIfUnavailable() {
+        return failsIfUnavailable;
     }
 
     /**
@@ -243,16 +226,7 @@ public final class AcquireOptions {
         UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
         // Below zero, where no thread or unnamed grant is.
         long number = hash.getMostSignificantBits() | Long.MIN_VALUE;
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                whenUnavailable,
-                number,
-                isPatient,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.owner = number);
     }
 
     /**
@@ -269,16 +243,7 @@ public final class AcquireOptions {
      * @throws IllegalArgumentException if the time is negative, or more than ten years
      */
     public AcquireOptions cacheFor(Duration time) {
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                whenUnavailable,
-                owner,
-                isPatient,
-                requireCacheTime(time),
-                replacesMinHold);
+        return with(next -> next.cacheFor = requireCacheTime(time));
     }
 
     static Duration requireCacheTime(Duration time) {
@@ -301,16 +266,7 @@ public final class AcquireOptions {
 
     /** For acquires of which nobody expects an end: they are neither timed nor warned of. */
     AcquireOptions patient() {
-        return new AcquireOptions(
-                minHoldMillis,
-                maxHoldMillis,
-                metadata,
-                onProgress,
-                whenUnavailable,
-                owner,
-                true,
-                cacheFor,
-                replacesMinHold);
+        return with(next -> next.isPatient = true);
     }
 
     boolean isPatient() {
@@ -365,6 +321,9 @@ public final class AcquireOptions {
         }
         if (whenUnavailable != null) {
             set.add("whenUnavailable " + whenUnavailable);
+        }
+        if (failsIfUnavailable) {
+            set.add("failIfUnavailable");
         }
         if (!metadata.isEmpty()) {
             set.add("metadata \"" + metadata + "\"");

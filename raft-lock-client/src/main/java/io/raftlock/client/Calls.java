@@ -3,6 +3,8 @@ package io.raftlock.client;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
@@ -172,9 +174,11 @@ final class Calls {
             return tryOnce(spec);
         }
         long deadline = deadline(nanos);
+        requireOffLoop();
         AcquireCall call =
-                submitBlocking(
-                        spec, roundTrip.waitModeFor(nanos), CallPromise.forThisThread(), null);
+                newCall(spec, roundTrip.waitModeFor(nanos), CallPromise.forThisThread(), null);
+        reportOutage(call, nanos);
+        submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
         if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
             awaitFirstAnswer(call, deadline);
@@ -188,7 +192,20 @@ final class Calls {
         if (isInterrupted) {
             throw new InterruptedException();
         }
+        if (spec.options().failsIfUnavailable()) {
+            throw unavailable(nanos);
+        }
         return Optional.empty();
+    }
+
+    private void reportOutage(AcquireCall call, long nanos) {
+        if (call.options().failsIfUnavailable()) {
+            call.failIfUnavailable(() -> unavailable(nanos));
+        }
+    }
+
+    private ClusterUnavailableException unavailable(long nanos) {
+        return Messages.unavailable(Duration.ofNanos(nanos), endpoints.failures());
     }
 
     /**
@@ -239,6 +256,17 @@ final class Calls {
     /** Asks for all holders and waiters of the lock; empty if there are none. */
     Optional<LockDetails> details(LockName name) {
         return ask(DescribeCalls.details(name, CallPromise.forThisThread()), requestTimeout);
+    }
+
+    /** Sends a request that changes nothing; empty if the answer is that the lock is free. */
+    <T extends Response> Optional<T> inspect(LockName name, Request request, Class<T> answer) {
+        return ask(
+                new DescribeCalls.DescribeCall<T>(
+                        name,
+                        request,
+                        response -> answer.isInstance(response) ? answer.cast(response) : null,
+                        CallPromise.forThisThread()),
+                requestTimeout);
     }
 
     /** Returns how long the cluster took to answer, regardless of interrupts. */
@@ -410,6 +438,9 @@ final class Calls {
                 AcquireCall.WaitMode waitMode,
                 AcquireCall.@Nullable Timeout timeout) {
             AcquireCall call = newCall(spec, waitMode, promise, timeout);
+            if (timeout != null) {
+                reportOutage(call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
+            }
             // Also when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
                     future.whenComplete(

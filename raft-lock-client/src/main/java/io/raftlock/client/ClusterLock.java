@@ -233,6 +233,18 @@ final class ClusterLock implements DistributedLock {
     }
 
     @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterLock lock
+                && key.equals(lock.key)
+                && calls.equals(lock.calls);
+    }
+
+    @Override
+    public int hashCode() {
+        return key.hashCode();
+    }
+
+    @Override
     public String toString() {
         return "DistributedLock[" + key + "]";
     }

@@ -2,22 +2,23 @@ package io.raftlock.client;
 
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.StoredSummary;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 
 /**
  * The users' view of a semaphore.
  *
  * @param commands through which the number of permits is changed
- * @param taking returns the lock of which each hold takes that many permits
+ * @param client makes the lock of which each hold takes the wanted permits
  */
 record ClusterSemaphore(
-        LockName lockName, int permits, Commands commands, IntFunction<DistributedLock> taking)
+        LockName lockName, int permits, Commands commands, Calls calls, RaftLockClient client)
         implements DistributedSemaphore {
 
     /** Checks a number of permits that a semaphore is to have. */
@@ -67,12 +68,55 @@ record ClusterSemaphore(
         return commands.delete(lockName, LockMode.Kind.SEMAPHORE);
     }
 
+    @Override
+    public int permitsInForce() {
+        return inUse().map(Response.LockDetails::limit).orElseGet(this::permitsWhileUnused);
+    }
+
+    @Override
+    public int availablePermits() {
+        return inUse().map(ClusterSemaphore::available).orElseGet(this::permitsWhileUnused);
+    }
+
+    private static int available(Response.LockDetails lock) {
+        int listed = lock.holders().stream().mapToInt(LockParty::permits).sum();
+        int unlisted = lock.holderCount() - lock.holders().size();
+        return Math.max(0, lock.limit() - listed - unlisted);
+    }
+
+    private Optional<Response.LockDetails> inUse() {
+        Optional<Response.LockDetails> lock =
+                calls.inspect(
+                        lockName, new Request.DescribeLock(lockName), Response.LockDetails.class);
+        if (lock.isPresent() && lock.get().lockKind() != LockMode.Kind.SEMAPHORE) {
+            throw new LockRefusedException(
+                    RefusalCode.WRONG_KIND,
+                    "the name \"%s\" is in use as another kind of lock than a semaphore"
+                            .formatted(lockName));
+        }
+        return lock;
+    }
+
+    /** A name sorts before all others that begin with it, so its entries are on the first page. */
+    private int permitsWhileUnused() {
+        Request request = new Request.ListStored("", lockName.value(), "", 1);
+        return calls.inspect(lockName, request, Response.Stored.class).stream()
+                .flatMap(page -> page.entries().stream())
+                .filter(
+                        entry ->
+                                entry.name().equals(lockName)
+                                        && entry.kind() == StoredSummary.Kind.SEMAPHORE)
+                .mapToInt(StoredSummary::count)
+                .findFirst()
+                .orElse(permits);
+    }
+
     /** Only the cluster knows the number in force, which a resize may have raised. */
     private DistributedLock lock(int wanted) {
         if (wanted < 1 || wanted > LockMode.MAX_PERMITS) {
             throw Messages.impossiblePermits(lockName, permits, wanted);
         }
-        return taking.apply(wanted);
+        return client.newLock(lockName, LockMode.semaphore(wanted, permits));
     }
 
     @Override

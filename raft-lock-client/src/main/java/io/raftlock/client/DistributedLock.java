@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
@@ -134,6 +135,18 @@ public interface DistributedLock extends Lock {
     boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
 
     /**
+     * Waits for the lock as {@link #tryLock(long, TimeUnit)} does.
+     *
+     * @param longest how long to wait
+     * @return whether this thread has the lock
+     * @throws InterruptedException if the thread was interrupted before it had the lock
+     */
+    default boolean tryLock(Duration longest) throws InterruptedException {
+        Objects.requireNonNull(longest, "longest");
+        return tryLock(Arguments.saturatedNanos(longest), TimeUnit.NANOSECONDS);
+    }
+
+    /**
      * Waits for the lock and takes it for this thread as {@link #lock()} does. The options have no
      * effect if this thread holds the lock already.
      *
@@ -181,7 +194,8 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Calls a task while this thread holds the lock, as {@link #run} does, and returns its result.
+     * Calls a task while this thread holds the lock, as {@link #run(Runnable)} does, and returns
+     * its result.
      *
      * @param body the task
      * @throws LockLostException if the lock was lost before the task had ended
@@ -193,6 +207,54 @@ public interface DistributedLock extends Lock {
         lock();
         try (Unlocking end = this::unlock) {
             return body.call();
+        }
+    }
+
+    /**
+     * Runs a task as {@link #run(Runnable)} does, but waits for the lock no longer than the given
+     * time, which does not limit the task.
+     *
+     * @param longest how long to wait, as for {@link #tryLock(Duration)}
+     * @param body the task
+     * @throws TimeoutException if the lock was still taken after that time; the task has not run
+     * @throws ClusterUnavailableException if the cluster did not answer in that time; the task has
+     *     not run
+     * @throws InterruptedException if the thread was interrupted before it had the lock
+     * @throws LockLostException if the lock was lost before the task had ended
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default void run(Duration longest, Runnable body)
+            throws InterruptedException, TimeoutException {
+        Objects.requireNonNull(body, "body");
+        lockWithin(longest);
+        try (Unlocking end = this::unlock) {
+            body.run();
+        }
+    }
+
+    /**
+     * Calls a task as {@link #run(Duration, Runnable)} does, and returns its result.
+     *
+     * @param longest how long to wait for the lock
+     * @param body the task
+     * @throws TimeoutException if the lock was still taken after that time; the task has not run
+     * @throws Exception if the task throws it
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
+            throws Exception {
+        Objects.requireNonNull(body, "body");
+        lockWithin(longest);
+        try (Unlocking end = this::unlock) {
+            return body.call();
+        }
+    }
+
+    private void lockWithin(Duration longest) throws InterruptedException, TimeoutException {
+        if (!tryLock(longest, AcquireOptions.defaults().failIfUnavailable())) {
+            throw new TimeoutException(
+                    "the lock \"%s\" was still taken after %s"
+                            .formatted(name(), Messages.seconds(longest)));
         }
     }
 

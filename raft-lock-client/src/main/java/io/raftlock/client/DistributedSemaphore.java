@@ -31,6 +31,27 @@ public interface DistributedSemaphore {
     int permits();
 
     /**
+     * Asks the cluster for the number of permits in force, which a resize may have changed. Fails
+     * as {@link RaftLockClient#details} does.
+     *
+     * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use as
+     *     another kind of lock
+     */
+    default int permitsInForce() {
+        throw new UnsupportedOperationException("permitsInForce");
+    }
+
+    /**
+     * Asks the cluster how many of the permits in force nobody holds. For monitoring: the number
+     * may have changed by the time it is returned, and waiters come first. Holders beyond those
+     * that {@link RaftLockClient#details} lists count as one permit each. Fails as {@link
+     * #permitsInForce} does.
+     */
+    default int availablePermits() {
+        throw new UnsupportedOperationException("availablePermits");
+    }
+
+    /**
      * Sets the number of permits for all clients, at once and until {@link #resetPermits}. From
      * then on it counts whatever number clients give, also after the semaphore was unused for a
      * while. Holds beyond a lower number stay until they are released, and calls that wait for more

@@ -133,7 +133,7 @@ final class HeldGrant implements LockGrant {
         try {
             release();
         } catch (LockLostException | OutcomeUnknownException ended) {
-            LOG.debug("closed a grant whose hold had ended: {}", ended.getMessage());
+            LOG.warn("closing a grant: {}", ended.getMessage());
         }
     }
 

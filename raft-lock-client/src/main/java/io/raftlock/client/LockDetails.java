@@ -30,6 +30,17 @@ public record LockDetails(
         waiters = List.copyOf(waiters);
     }
 
+    /**
+     * Returns how a holder has the lock, or a waiter wants it. Of a read-write lock, readers are
+     * {@link HoldMode#SHARED} and writers {@link HoldMode#EXCLUSIVE}.
+     *
+     * @param user one of {@link #holders} or {@link #waiters}
+     */
+    public HoldMode modeOf(LockUser user) {
+        // A closed latch has no permits, and admits all its waiters when it opens.
+        return permits > 0 && user.permits() >= permits ? HoldMode.EXCLUSIVE : HoldMode.SHARED;
+    }
+
     static LockDetails of(LockName name, Response.LockDetails details) {
         return new LockDetails(
                 name.value(),

@@ -124,8 +124,9 @@ public interface LockGrant extends AutoCloseable {
     CompletableFuture<Void> releaseAsync();
 
     /**
-     * Releases the lock as {@link #release} does, but does not throw if it was lost before. Where
-     * that matters, check {@link #isHeld} or {@link #lost}, or call {@link #release} first.
+     * Releases the lock as {@link #release} does, but logs a warning instead of throwing if it was
+     * lost before. Where that matters, check {@link #isHeld} or {@link #lost}, or call {@link
+     * #release} first.
      */
     @Override
     void close();

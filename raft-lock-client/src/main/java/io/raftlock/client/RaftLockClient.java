@@ -44,6 +44,9 @@ import java.util.stream.Stream;
  * locks are lost. The client decides this by this process's clock, without any message. The next
  * call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost} report the loss.
  *
+ * <p>Locks, semaphores, latches and elections that one client returns for equal arguments are
+ * equal.
+ *
  * <p>All methods are safe for use by several threads.
  */
 public final class RaftLockClient implements AutoCloseable {
@@ -88,7 +91,7 @@ public final class RaftLockClient implements AutoCloseable {
         return newLock(Arguments.lockName(name), LockMode.MUTEX);
     }
 
-    private ClusterLock newLock(LockName name, LockMode mode) {
+    ClusterLock newLock(LockName name, LockMode mode) {
         return newLock(new LockKey(name, mode));
     }
 
@@ -181,11 +184,7 @@ public final class RaftLockClient implements AutoCloseable {
     public DistributedSemaphore semaphore(String name, int permits) {
         LockName valid = Arguments.lockName(name);
         ClusterSemaphore.require(permits);
-        return new ClusterSemaphore(
-                valid,
-                permits,
-                commands,
-                wanted -> newLock(valid, LockMode.semaphore(wanted, permits)));
+        return new ClusterSemaphore(valid, permits, commands, calls, this);
     }
 
     /**
@@ -203,7 +202,7 @@ public final class RaftLockClient implements AutoCloseable {
             throw new IllegalArgumentException("stripes must be at least 1, not " + stripes);
         }
         unused = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
-        return new ClusterStripedLock(name, stripes, this::lock);
+        return new ClusterStripedLock(name, stripes, this);
     }
 
     /**
@@ -250,9 +249,9 @@ public final class RaftLockClient implements AutoCloseable {
 
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
-     * this token. Not for locks with several holders: only the one that {@link #describe} returns
-     * has a current token then. The lock may be lost a moment later. Storage that compares tokens
-     * is safe from that too; this method is for storage that cannot.
+     * this token. Of several holders, each that {@link #details} lists has a current token. The
+     * lock may be lost a moment later. Storage that compares tokens is safe from that too; this
+     * method is for storage that cannot.
      *
      * @param name as of {@link #lock}
      * @param token as of {@link LockGrant#token}
@@ -262,7 +261,22 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public TokenStatus validate(String name, FencingToken token) {
         Objects.requireNonNull(token, "token");
-        return TokenStatus.of(token, describe(name));
+        TokenStatus status = TokenStatus.of(token, describe(name));
+        if (status != TokenStatus.UNKNOWN) {
+            return status;
+        }
+        // The token is above that of the oldest holder, and may be that of a later one.
+        try {
+            return details(name)
+                    .map(lock -> TokenStatus.among(token, lock))
+                    .orElse(TokenStatus.STALE);
+        } catch (LockRefusedException refused) {
+            if (refused.code() != RefusalCode.INCOMPATIBLE) {
+                throw refused;
+            }
+            // Nodes that have no details have no locks with several holders either.
+            return status;
+        }
     }
 
     /**

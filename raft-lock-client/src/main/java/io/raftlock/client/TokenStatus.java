@@ -1,5 +1,6 @@
 package io.raftlock.client;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,11 @@ public enum TokenStatus {
     /** The lock has been granted to somebody else since, or nobody holds it. */
     STALE,
 
-    /** The cluster has not issued this token for this lock: it is greater than the holder's. */
+    /**
+     * The token is greater than the holder's, so the cluster has not issued it for this lock. Also
+     * the verdict on the newest holders of a lock that has more than {@link RaftLockClient#details}
+     * lists.
+     */
     UNKNOWN;
 
     static TokenStatus of(FencingToken token, Optional<LockInfo> held) {
@@ -24,5 +29,20 @@ public enum TokenStatus {
             return STALE;
         }
         return token.compareTo(held.get().lastToken()) <= 0 ? CURRENT : UNKNOWN;
+    }
+
+    static TokenStatus among(FencingToken token, LockDetails lock) {
+        List<FencingToken> held =
+                lock.holders().stream().flatMap(holder -> holder.token().stream()).toList();
+        if (held.contains(token)) {
+            return CURRENT;
+        }
+        // Of several holders, the newest may have released first.
+        boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
+        boolean hasEnded =
+                held.isEmpty()
+                        || (isShared && held.size() == lock.holderCount())
+                        || held.stream().anyMatch(each -> token.compareTo(each) < 0);
+        return hasEnded ? STALE : UNKNOWN;
     }
 }

@@ -38,7 +38,8 @@ class ComingFromPageTest extends ThreadedClient {
         lock = client.lock("orders/42");
         lock.lock();
         long token = lock.fencingToken().value();
-        assertThat(client.describe("orders/42").isPresent()).isTrue();
+        assertThat(client.describe("orders/42").filter(held -> !held.isCached()).isPresent())
+                .isTrue();
         assertThat(lock.remaining()).isPositive();
         lock.unlock();
 
@@ -83,7 +84,9 @@ class ComingFromPageTest extends ThreadedClient {
         client.readWriteLock("prices").readLock().run(this::work);
         assertThat(client.readWriteLock("prices").name()).isEqualTo("prices");
         client.lockSet("stock/7", "orders/42").run(this::work);
-        client.semaphore("printers", 3).acquire().release();
+        LockGrant permit = client.semaphore("printers", 3).acquire();
+        assertThat(client.semaphore("printers", 3).availablePermits()).isEqualTo(2);
+        permit.release();
         client.semaphore("printers", 3)
                 .acquire(1, AcquireOptions.defaults().maxHold(Duration.ofSeconds(10)))
                 .release();

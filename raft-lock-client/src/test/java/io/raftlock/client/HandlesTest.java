@@ -1,0 +1,100 @@
+package io.raftlock.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+/** What the handles of all kinds of lock tell about themselves and their holders. */
+class HandlesTest extends ThreadedClient {
+    @RegisterExtension final CaughtLog log = new CaughtLog(HeldGrant.class, Level.WARN);
+
+    private static List<Object> handles(RaftLockClient of, String name) {
+        return List.of(
+                of.lock(name),
+                of.lockSet(name, "z"),
+                of.readWriteLock(name),
+                of.readWriteLock(name).readLock(),
+                of.readWriteLock(name).writeLock(),
+                of.semaphore(name, 2),
+                of.semaphore(name, 3),
+                of.latch(name, 2),
+                of.striped(name, 4),
+                of.striped(name, 4).get("key"),
+                of.election(name));
+    }
+
+    @Test
+    void equalNamesGiveEqualHandlesWithinOneClient() {
+        List<Object> handles = handles(client, "a");
+        assertThat(handles)
+                .doesNotHaveDuplicates()
+                .isEqualTo(handles(client, "a"))
+                .hasSameHashCodeAs(handles(client, "a"))
+                .doesNotContainAnyElementsOf(handles(client, "b"));
+        assertThat(client.lockSet("a", "b")).isEqualTo(client.lockSet("b", "a"));
+        NettyLoop otherLoop = new NettyLoop(new IoThreads(1));
+        RaftLockClient.Parts parts =
+                new RaftLockClient.Parts(
+                        otherLoop, new FakeCluster(otherLoop, 0), () -> {}, "other");
+        try (RaftLockClient other =
+                builder().endpoints(cluster.endpoints()).build(parts, new Random(2))) {
+            assertThat(handles).doesNotContainAnyElementsOf(handles(other, "a"));
+        }
+    }
+
+    @Test
+    void eachReaderHasACurrentTokenUntilItReleases() {
+        DistributedLock read = client.readWriteLock("k").readLock();
+        LockGrant first = read.acquire();
+        LockGrant second = read.acquire();
+        assertThat(second.token()).isGreaterThan(first.token());
+        assertThat(client.validate("k", second.token())).isEqualTo(TokenStatus.CURRENT);
+        second.release();
+        assertThat(client.validate("k", second.token())).isEqualTo(TokenStatus.STALE);
+        assertThat(client.validate("k", first.token())).isEqualTo(TokenStatus.CURRENT);
+    }
+
+    @Test
+    void detailsTellReadersFromWriters() {
+        DistributedReadWriteLock both = client.readWriteLock("k");
+        both.writeLock().lock();
+        both.readLock().lock();
+        LockDetails details = client.details("k").orElseThrow();
+        assertThat(details.holders())
+                .map(details::modeOf)
+                .containsExactly(HoldMode.EXCLUSIVE, HoldMode.SHARED);
+    }
+
+    @Test
+    void aSemaphoreCountsThePermitsThatAreHeld() {
+        DistributedSemaphore pool = client.semaphore("pool", 5);
+        LockGrant two = pool.acquire(2);
+        assertThat(pool.permitsInForce()).isEqualTo(5);
+        assertThat(pool.availablePermits()).isEqualTo(3);
+        two.release();
+        lock.lock();
+        assertThatThrownBy(client.semaphore("k", 5)::availablePermits)
+                .isInstanceOfSatisfying(
+                        LockRefusedException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.WRONG_KIND));
+    }
+
+    @Test
+    void closingALostGrantWarnsOnce() throws Exception {
+        lock.acquire().close();
+        LockGrant grant = lock.acquire();
+        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        awaitOnLoop(() -> grant.remaining().equals(Duration.ZERO));
+        grant.close();
+        grant.close();
+        assertThat(log.lines()).singleElement().asString().contains("\"k\" was lost");
+    }
+}
