@@ -1,26 +1,19 @@
 package io.raftlock.spring.boot;
 
-import io.raftlock.client.DistributedLock;
-import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 
-import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Runs methods under their lock. */
 final class LockedInterceptor implements MethodInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(LockedInterceptor.class);
     private static final boolean HAS_TRANSACTIONS =
             ClassUtils.isPresent(
                     "org.springframework.transaction.support.TransactionSynchronization",
@@ -45,81 +38,55 @@ final class LockedInterceptor implements MethodInterceptor {
         Object target = Objects.requireNonNull(invocation.getThis());
         LockedMethod method =
                 Objects.requireNonNull(methods.find(invocation.getMethod(), target.getClass()));
-        String name = method.lockName().resolve(target, invocation.getArguments());
-        DistributedLock lock = client.getObject().lock(name);
-        return method.isAsync()
-                ? runAsync(lock, method, invocation)
-                : run(lock, method, invocation);
+        LockRequest request = method.request(client.getObject(), target, invocation.getArguments());
+        return switch (method.result()) {
+            case VALUE -> run(request, invocation);
+            case FUTURE -> runAsync(request, invocation);
+        };
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private static @Nullable Object run(
-            DistributedLock lock, LockedMethod method, MethodInvocation invocation)
+    private static @Nullable Object run(LockRequest request, MethodInvocation invocation)
             throws Throwable {
-        if (!tryLock(lock, method)) {
-            return skip(lock, method);
+        HeldLock lock = request.acquireForThread();
+        if (lock == null) {
+            return null;
         }
         try (Release end = () -> release(lock, invocation)) {
-            return LockedToken.during(invocation::proceed, lock::fencingToken);
+            return LockedToken.during(invocation::proceed, lock);
         }
     }
 
-    private static boolean tryLock(DistributedLock lock, LockedMethod method) {
-        if (method.maxWait() == null) {
-            lock.lockWith(method.options());
-            return true;
-        }
-        try {
-            return lock.tryLock(method.maxWait(), method.options());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException(
-                    "interrupted while waiting for the lock \"%s\"".formatted(lock.name()));
-        }
-    }
-
-    private static void release(DistributedLock lock, MethodInvocation invocation) {
+    private static void release(HeldLock lock, MethodInvocation invocation) {
         Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
         if (!HAS_TRANSACTIONS
                 || !ReleaseAfterTransaction.register(lock, invocation.getMethod(), target)) {
-            lock.unlock();
+            lock.release();
         }
     }
 
-    private static @Nullable Object skip(DistributedLock lock, LockedMethod method) {
-        if (!method.skipIfTaken()) {
-            Duration waited = Objects.requireNonNull(method.maxWait());
-            throw new LockNotAcquiredException(lock.name(), waited);
-        }
-        LOG.debug("skipped a call, because the lock \"{}\" is taken", lock.name());
-        return method.isAsync() ? CompletableFuture.completedFuture(null) : null;
-    }
-
-    private static @Nullable Object runAsync(
-            DistributedLock lock, LockedMethod method, MethodInvocation invocation)
+    @SuppressWarnings("try") // the resource is there to be closed
+    private static Object runAsync(LockRequest request, MethodInvocation invocation)
             throws Throwable {
-        LockGrant grant =
-                method.maxWait() == null
-                        ? lock.acquire(method.options())
-                        : lock.tryAcquire(method.maxWait(), method.options()).orElse(null);
+        HeldLock grant = request.acquireGrant();
         if (grant == null) {
-            return skip(lock, method);
+            return CompletableFuture.completedFuture(null);
         }
         try {
-            Object task = LockedToken.during(invocation::proceed, grant::token);
+            Object task = LockedToken.during(invocation::proceed, grant);
             return releaseAfter(
                     (CompletionStage<?>)
                             Objects.requireNonNull(task, "the method has returned no future"),
                     grant);
         } catch (Throwable thrown) {
             // Throwable: whatever ends the method, the lock has to be released.
-            grant.close();
-            throw thrown;
+            try (Release end = grant::release) {
+                throw thrown;
+            }
         }
     }
 
-    private static CompletableFuture<Object> releaseAfter(
-            CompletionStage<?> task, LockGrant grant) {
+    private static CompletableFuture<Object> releaseAfter(CompletionStage<?> task, HeldLock grant) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         task.whenComplete(
                 (value, failure) ->

@@ -1,34 +1,28 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.RaftLockClient;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 
 /**
  * A method with {@link Locked}, and what that says.
  *
  * @param maxWait null for no limit
- * @param isAsync whether the method returns a future that ends the hold
  */
 record LockedMethod(
         LockNameTemplate lockName,
         @Nullable Duration maxWait,
         AcquireOptions options,
         boolean skipIfTaken,
-        boolean isAsync) {
+        ResultKind result) {
 
     /**
      * Parses the annotation.
@@ -38,38 +32,33 @@ record LockedMethod(
      * @throws InvalidLockedException if it cannot work
      */
     static LockedMethod parse(
-            Method method, Class<?> result, Locked locked, ConfigurableBeanFactory beanFactory) {
-        boolean isAsync = isAsync(method, result);
-        if (locked.skipIfTaken() && !isAsync && result != void.class) {
+            Method method,
+            Class<?> result,
+            Locked locked,
+            ConfigurableBeanFactory beanFactory,
+            LockedProperties properties) {
+        ResultKind kind = ResultKind.of(method, result);
+        if (locked.skipIfTaken() && !kind.canBeEmpty() && result != void.class) {
             throw new InvalidLockedException(
                     method,
                     "has skipIfTaken, but the method has a result, which would be missing",
                     "Let the method return void, or catch LockNotAcquiredException instead.");
         }
         Duration maxWait = duration(method, "maxWait", locked.maxWait(), beanFactory);
+        if (maxWait == null) {
+            maxWait = locked.skipIfTaken() ? Duration.ZERO : properties.maxWait();
+        }
         return new LockedMethod(
                 LockNameTemplate.parse(method, locked.name(), beanFactory),
-                maxWait == null && locked.skipIfTaken() ? Duration.ZERO : maxWait,
+                maxWait,
                 options(method, locked, beanFactory),
                 locked.skipIfTaken(),
-                isAsync);
+                kind);
     }
 
-    private static boolean isAsync(Method method, Class<?> type) {
-        if (CompletionStage.class.isAssignableFrom(type)
-                && type.isAssignableFrom(CompletableFuture.class)) {
-            return true;
-        }
-        if (Future.class.isAssignableFrom(type)
-                || Flow.Publisher.class.isAssignableFrom(type)
-                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null
-                || KotlinDetector.isSuspendingFunction(method)) {
-            throw new InvalidLockedException(
-                    method,
-                    "would release the lock too early, because the work goes on after the method has returned",
-                    "Return a CompletableFuture, or take the lock with DistributedLock.runAsync.");
-        }
-        return false;
+    /** Returns the lock that a call with these arguments needs. */
+    LockRequest request(RaftLockClient client, Object target, @Nullable Object[] arguments) {
+        return new LockRequest(this, client.lock(lockName.resolve(target, arguments)));
     }
 
     private static AcquireOptions options(

@@ -22,8 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LockedMethods extends StaticMethodMatcherPointcut {
     private final Map<MethodClassKey, LockedMethod> parsed = new ConcurrentHashMap<>();
     private final ConfigurableBeanFactory beanFactory;
+    private final LockedProperties properties;
 
-    LockedMethods(ConfigurableBeanFactory beanFactory) {
+    LockedMethods(ConfigurableBeanFactory beanFactory, LockedProperties properties) {
+        this.properties = properties;
         this.beanFactory = beanFactory;
         setClassFilter(type -> AnnotationUtils.isCandidateClass(type, Locked.class));
     }
@@ -50,7 +52,11 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
         requireProxied(specific);
         LockedMethod found =
                 LockedMethod.parse(
-                        annotated, specific.getReturnType(), locked.synthesize(), beanFactory);
+                        annotated,
+                        specific.getReturnType(),
+                        locked.synthesize(),
+                        beanFactory,
+                        properties);
         parsed.put(key, found);
         return found;
     }

@@ -4,12 +4,9 @@ import io.raftlock.client.FencingToken;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Supplier;
-
 /** The fencing token of the {@link Locked} method that runs on this thread. */
 public final class LockedToken {
-    private static final ThreadLocal<@Nullable Supplier<FencingToken>> CURRENT =
-            new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable HeldLock> CURRENT = new ThreadLocal<>();
 
     private LockedToken() {}
 
@@ -20,13 +17,13 @@ public final class LockedToken {
      * @throws io.raftlock.client.LockLostException if the lock was lost meanwhile
      */
     public static FencingToken current() {
-        Supplier<FencingToken> token = CURRENT.get();
-        if (token == null) {
+        HeldLock lock = CURRENT.get();
+        if (lock == null) {
             throw new IllegalStateException(
                     "no method with @Locked runs on this thread; call it through its Spring bean,"
                             + " and read the token before other threads go on with the work");
         }
-        return token.get();
+        return lock.token();
     }
 
     /** What runs under the lock. */
@@ -34,9 +31,9 @@ public final class LockedToken {
         @Nullable Object proceed() throws Throwable;
     }
 
-    static @Nullable Object during(Body body, Supplier<FencingToken> token) throws Throwable {
-        Supplier<FencingToken> outer = CURRENT.get();
-        CURRENT.set(token);
+    static @Nullable Object during(Body body, HeldLock lock) throws Throwable {
+        HeldLock outer = CURRENT.get();
+        CURRENT.set(lock);
         try {
             return body.proceed();
         } finally {

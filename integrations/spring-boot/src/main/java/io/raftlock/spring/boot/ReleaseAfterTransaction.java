@@ -1,7 +1,6 @@
 package io.raftlock.spring.boot;
 
-import io.raftlock.client.DistributedLock;
-import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockLostException;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
@@ -22,9 +21,9 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
     private static final TransactionAttributeSource ATTRIBUTES =
             new AnnotationTransactionAttributeSource();
 
-    private final DistributedLock lock;
+    private final HeldLock lock;
 
-    private ReleaseAfterTransaction(DistributedLock lock) {
+    private ReleaseAfterTransaction(HeldLock lock) {
         this.lock = lock;
     }
 
@@ -33,7 +32,7 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
      *
      * @return false if there is none, so that the lock is to be released at once
      */
-    static boolean register(DistributedLock lock, Method method, Class<?> targetClass) {
+    static boolean register(HeldLock lock, Method method, Class<?> targetClass) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 || !TransactionSynchronizationManager.isActualTransactionActive()
                 || isIndependent(ATTRIBUTES.getTransactionAttribute(method, targetClass))) {
@@ -56,14 +55,18 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
     /** Rolls back if the lock was lost. */
     @Override
     public void beforeCommit(boolean readOnly) {
-        FencingToken unused = lock.fencingToken();
+        lock.requireHeld();
     }
 
     /** After a rollback, it does not matter whether the lock was lost. */
     @Override
     public void afterCompletion(int status) {
-        if (status != STATUS_ROLLED_BACK || lock.isHeldByCurrentThread()) {
-            lock.unlock();
+        try {
+            lock.release();
+        } catch (LockLostException lost) {
+            if (status != STATUS_ROLLED_BACK) {
+                throw lost;
+            }
         }
     }
 }

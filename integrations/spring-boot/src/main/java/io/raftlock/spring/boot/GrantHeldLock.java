@@ -1,0 +1,51 @@
+package io.raftlock.spring.boot;
+
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A hold that no thread owns. Safe for use by several threads. */
+final class GrantHeldLock implements HeldLock {
+    private final LockGrant grant;
+
+    GrantHeldLock(LockGrant grant) {
+        this.grant = grant;
+    }
+
+    @Override
+    public String name() {
+        return grant.lockName();
+    }
+
+    @Override
+    public List<String> names() {
+        return grant.lockNames();
+    }
+
+    @Override
+    public FencingToken token() {
+        requireHeld();
+        return grant.token();
+    }
+
+    @Override
+    public void requireHeld() {
+        if (!grant.isHeld()) {
+            // A hold that has ended cannot be extended: this sends nothing, and throws the reason.
+            grant.extend(Duration.ofMillis(1));
+        }
+    }
+
+    @Override
+    public void release() {
+        grant.release();
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        return grant.releaseAsync();
+    }
+}

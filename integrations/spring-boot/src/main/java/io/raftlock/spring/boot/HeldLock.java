@@ -1,0 +1,47 @@
+package io.raftlock.spring.boot;
+
+import io.raftlock.client.FencingToken;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What one call of a {@link Locked} method holds. If a thread owns it, only that thread may use it;
+ * a grant can be used and released by any thread.
+ */
+interface HeldLock {
+
+    /** Returns the name for messages; of a set of locks, all names with commas between them. */
+    String name();
+
+    /** Returns the names of all locks of a set, in order, or else the only name. */
+    List<String> names();
+
+    /**
+     * Returns the fencing token.
+     *
+     * @throws io.raftlock.client.LockLostException if the lock was lost
+     */
+    FencingToken token();
+
+    /**
+     * Checks, without a request to the cluster, that the lock is still held.
+     *
+     * @throws io.raftlock.client.LockLostException if it was lost
+     */
+    void requireHeld();
+
+    /**
+     * Releases the lock, and waits for the cluster to confirm it. Call this or {@link
+     * #releaseAsync} exactly once, also after a loss.
+     *
+     * @throws io.raftlock.client.LockLostException if the lock was lost before
+     */
+    void release();
+
+    /**
+     * Releases the lock as {@link #release} does, and reports failures through the future. Only a
+     * grant is released without blocking.
+     */
+    CompletableFuture<Void> releaseAsync();
+}

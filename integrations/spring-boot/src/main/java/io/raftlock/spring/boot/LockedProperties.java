@@ -1,0 +1,32 @@
+package io.raftlock.spring.boot;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
+
+import java.time.Duration;
+
+/**
+ * Settings of methods with {@link Locked}.
+ *
+ * @param maxWait How long a method waits for its lock if its annotation has neither maxWait nor
+ *     skipIfTaken. Default: as long as it takes.
+ * @param freshPersistenceContext Whether a locked method gets a JPA persistence context of its own,
+ *     so that it does not see entities that were read before the lock was acquired.
+ * @param order Order of the advice that takes the lock. Default: inside of retries, and outside of
+ *     transactions and caches.
+ */
+@ConfigurationProperties(LockedProperties.PREFIX)
+record LockedProperties(
+        @Nullable Duration maxWait,
+        @DefaultValue("false") boolean freshPersistenceContext,
+        @Nullable Integer order) {
+    static final String PREFIX = "raft-lock.locked";
+
+    /** Binds the properties without a bean, because the advisor is created before most beans. */
+    static LockedProperties of(Environment environment) {
+        return Binder.get(environment).bindOrCreate(PREFIX, LockedProperties.class);
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftlock.spring.boot;
+
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.FencingToken;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** One reentrant hold of a lock that the current thread owns. */
+final class ThreadHeldLock implements HeldLock {
+    private final DistributedLock lock;
+
+    ThreadHeldLock(DistributedLock lock) {
+        this.lock = lock;
+    }
+
+    @Override
+    public String name() {
+        return lock.name();
+    }
+
+    @Override
+    public List<String> names() {
+        return lock.names();
+    }
+
+    @Override
+    public FencingToken token() {
+        return lock.fencingToken();
+    }
+
+    @Override
+    public void requireHeld() {
+        FencingToken unused = token();
+    }
+
+    @Override
+    public void release() {
+        lock.unlock();
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        try {
+            release();
+            return CompletableFuture.completedFuture(null);
+        } catch (RuntimeException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+}
