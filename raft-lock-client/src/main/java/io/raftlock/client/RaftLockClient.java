@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -350,6 +351,17 @@ public final class RaftLockClient implements AutoCloseable {
         Objects.requireNonNull(longest, "longest");
         shutdown.awaitHolders(longest);
         shutdown.close();
+    }
+
+    /**
+     * Makes {@link #close(Duration)} wait for work as it waits for holders, and serve {@link
+     * #takeUp} meanwhile. For work under a detached hold, which needs this client to free its lock.
+     * {@link #close()} does not wait.
+     *
+     * @param work completes, in any way, when it no longer needs this client
+     */
+    public void delayCloseUntil(CompletionStage<?> work) {
+        keeper.delayCloseUntil(Objects.requireNonNull(work, "work"));
     }
 
     /** Names the client and its session. Sends nothing. */

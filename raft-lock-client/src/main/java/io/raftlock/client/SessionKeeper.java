@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -49,6 +51,12 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
 
     /** Nothing new is taken on, though the session is still open. */
     private boolean isDraining;
+
+    /** Take-ups are served while draining, until the client begins to close. */
+    private boolean refusesTakeUps;
+
+    /** See {@link RaftLockClient#delayCloseUntil}. Any thread. */
+    private final AtomicInteger unfinishedWork = new AtomicInteger();
 
     private Runnable whenClosed = () -> {};
 
@@ -121,7 +129,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
     }
 
     void acquire(AcquireCall call) {
-        if (closed || isDraining) {
+        if (closed || (isDraining && !isServedWhileDraining(call))) {
             call.fail(Messages::closed);
         } else if (!call.promise().isSettled()) {
             call.startTimer(loop, () -> giveUp(call));
@@ -429,10 +437,21 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
         }
     }
 
+    /** Any thread. */
+    void delayCloseUntil(CompletionStage<?> work) {
+        unfinishedWork.incrementAndGet();
+        CompletionStage<?> unused =
+                work.whenComplete((result, failure) -> unfinishedWork.decrementAndGet());
+    }
+
+    private boolean isServedWhileDraining(AcquireCall call) {
+        return call.isTakeUp() && !refusesTakeUps && unfinishedWork.get() > 0;
+    }
+
     /** Refuses all further acquires, and fails those that wait. */
     void drain() {
         isDraining = true;
-        failWaiting(call -> call.fail(Messages::closed));
+        failWaiting(call -> !isServedWhileDraining(call) && call.fail(Messages::closed));
         ClientSession current = session;
         if (current != null) {
             current.cache().evictAll();
@@ -446,6 +465,7 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
      * @return whether such a cancel waits for its answer
      */
     boolean cancelTakeUps() {
+        refusesTakeUps = true;
         isDraining = true;
         ClientSession current = session;
         if (current == null) {
@@ -458,7 +478,9 @@ final class SessionKeeper implements LeaderLink.Owner, ClientSession.Keeper, Ses
     /** Whether nothing is held and no release or command is under way. */
     boolean isIdle() {
         ClientSession current = session;
-        return localHolds.isIdle() && (current == null || current.isIdle());
+        return unfinishedWork.get() == 0
+                && localHolds.isIdle()
+                && (current == null || current.isIdle());
     }
 
     /**

@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -50,6 +52,7 @@ class NullArgumentTest extends SimulatedClient {
                     Map.entry(UnavailablePolicy.class, UnavailablePolicy.REFUSE),
                     Map.entry(Credentials.class, new Credentials("user", "secret")),
                     Map.entry(TlsOptions.class, TlsOptions.defaults()),
+                    Map.entry(CompletionStage.class, CompletableFuture.completedFuture(1)),
                     Map.entry(Path.class, Path.of("file")),
                     Map.entry(char[].class, new char[1]),
                     Map.entry(Executor.class, (Executor) Runnable::run),

@@ -2,8 +2,10 @@ package io.raftlock.shedlock;
 
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DetachedHold;
+import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.SessionState;
 
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -17,6 +19,14 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A ShedLock provider whose locks are kept by a raft-lock cluster:
@@ -32,11 +42,17 @@ import java.util.Optional;
  * its {@code lockAtLeastFor}, by the clock of the cluster. That is so even if the program ends or
  * is cut off from the cluster: a lock does not end with the client's session.
  */
-public final class RaftLockProvider implements ExtensibleLockProvider {
+public final class RaftLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
 
     /** Unlocking and extending replace the time for which the lock was to stay taken. */
     private static final AcquireOptions NEW_TIMES = AcquireOptions.defaults().replacingMinHold();
+
+    /** As long as Spring waits for each phase of a shutdown by default. */
+    private static final long CLOSE_SECONDS = 30;
+
+    /** One for each lock that is taken; completes when it is unlocked or its time is over. */
+    private final Set<CompletableFuture<Void>> running = ConcurrentHashMap.newKeySet();
 
     private final RaftLockClient client;
     private final String prefix;
@@ -49,7 +65,8 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     /**
      * Makes a provider whose locks are apart from those of other applications.
      *
-     * @param client stays open; close it after the last task has ended
+     * @param client stays open; close it after this provider, or with {@link
+     *     RaftLockClient#close(Duration)}
      * @param prefix precedes each name in the cluster; ends with a separator, as in {@code
      *     "billing/"}
      */
@@ -75,9 +92,67 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
                     "lockAtMostFor of the lock \"%s\" must be more than zero"
                             .formatted(configuration.getName()));
         }
-        return client.lock(prefix + configuration.getName())
-                .tryAcquire(Duration.ZERO, keptFor(configuration.getLockAtMostFor()))
-                .map(grant -> new DetachedLock(configuration, grant));
+        AcquireOptions options = keptFor(configuration.getLockAtMostFor());
+        return take(
+                configuration,
+                () ->
+                        client.lock(prefix + configuration.getName())
+                                .tryAcquire(Duration.ZERO, options),
+                grant -> JobToken.begin(configuration.getName(), grant.token()));
+    }
+
+    /** The client must not close between the grant and the detach, so the delay begins first. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private Optional<SimpleLock> take(
+            LockConfiguration configuration,
+            Supplier<Optional<LockGrant>> attempt,
+            Function<LockGrant, JobToken> token) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        running.add(ended);
+        client.delayCloseUntil(ended.whenComplete((result, failure) -> running.remove(ended)));
+        Optional<SimpleLock> lock = Optional.empty();
+        try {
+            lock = attempt.get().map(grant -> new DetachedLock(configuration, grant, ended, token));
+            return lock;
+        } finally {
+            if (lock.isEmpty()) {
+                ended.complete(null);
+            }
+        }
+    }
+
+    /**
+     * Returns the fencing token of the job that this thread runs, for a guard. It stays the same
+     * when the lock is extended, and when its time is over.
+     *
+     * @param name of the lock in ShedLock, without the prefix
+     * @throws IllegalStateException if this thread has not taken that lock, or has unlocked it
+     */
+    public static FencingToken fencingToken(String name) {
+        return JobToken.ofThisThread(Objects.requireNonNull(name, "name"));
+    }
+
+    /**
+     * Waits up to 30 seconds for running jobs to unlock, unless the client is closed already.
+     * Spring calls this before it closes the client's bean. An interrupt ends the wait, and the
+     * flag stays set.
+     */
+    @Override
+    public void close() {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
+        try {
+            // An extension replaces the future of its lock.
+            while (!running.isEmpty() && client.sessionState() != SessionState.CLOSED) {
+                CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
+                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException stillRunning) {
+            LOG.warn(
+                    "jobs were still running after {} s; their locks stay taken until lockAtMostFor is over",
+                    CLOSE_SECONDS);
+        }
     }
 
     /**
@@ -93,9 +168,22 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
         private final DetachedHold hold;
         private final long sinceNanos = System.nanoTime();
 
-        DetachedLock(LockConfiguration configuration, LockGrant grant) {
+        private final CompletableFuture<Void> ended;
+        private final JobToken token;
+
+        DetachedLock(
+                LockConfiguration configuration,
+                LockGrant grant,
+                CompletableFuture<Void> ended,
+                Function<LockGrant, JobToken> token) {
             super(configuration);
             hold = grant.detach(configuration.getLockAtMostFor());
+            this.ended =
+                    ended.completeOnTimeout(
+                            null,
+                            configuration.getLockAtMostFor().toMillis(),
+                            TimeUnit.MILLISECONDS);
+            this.token = token.apply(grant);
         }
 
         @Override
@@ -103,8 +191,13 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
             Duration age = Duration.ofNanos(System.nanoTime() - sinceNanos);
             Duration left = lockConfiguration.getLockAtLeastFor().minus(age);
             boolean isFree = left.isNegative() || left.isZero();
-            client.takeUp(hold, isFree ? NEW_TIMES : keptFor(left))
-                    .ifPresentOrElse(LockGrant::close, this::warn);
+            try {
+                client.takeUp(hold, isFree ? NEW_TIMES : keptFor(left))
+                        .ifPresentOrElse(LockGrant::close, this::warn);
+            } finally {
+                token.end();
+                ended.complete(null);
+            }
         }
 
         private void warn() {
@@ -118,8 +211,11 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-            return client.takeUp(hold, keptFor(extended.getLockAtMostFor()))
-                    .map(grant -> new DetachedLock(extended, grant));
+            AcquireOptions options = keptFor(extended.getLockAtMostFor());
+            Optional<SimpleLock> next =
+                    take(extended, () -> client.takeUp(hold, options), grant -> token);
+            ended.complete(null);
+            return next;
         }
     }
 }

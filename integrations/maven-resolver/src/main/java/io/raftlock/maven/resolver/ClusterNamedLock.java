@@ -6,6 +6,7 @@ import io.raftlock.client.LockGrant;
 
 import org.eclipse.aether.named.NamedLock;
 import org.eclipse.aether.named.NamedLockKey;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -63,10 +65,7 @@ final class ClusterNamedLock implements NamedLock {
         for (String name : names) {
             Hold hold = holds.get().get(name);
             if (hold != null && !hold.isExclusive()) {
-                throw new IllegalStateException(
-                        ("this thread holds the lock \"%s\" shared; unlock it before locking it"
-                                        + " exclusively")
-                                .formatted(name));
+                throw LockUpgrades.refusal(name);
             }
         }
         return lock(true, unit.toNanos(time));
@@ -108,7 +107,7 @@ final class ClusterNamedLock implements NamedLock {
         try {
             while (grants.size() < locks.size()) {
                 Duration left = Duration.ofNanos(end - System.nanoTime());
-                Optional<LockGrant> next = locks.get(grants.size()).tryAcquire(left);
+                Optional<LockGrant> next = await(locks.get(grants.size()), left);
                 if (next.isEmpty()) {
                     break;
                 }
@@ -121,6 +120,21 @@ final class ClusterNamedLock implements NamedLock {
             }
         }
         return grants.size() < locks.size() ? List.of() : grants;
+    }
+
+    /** Returns empty only if the cluster says that the lock is taken. */
+    private static Optional<LockGrant> await(DistributedLock lock, Duration longest)
+            throws InterruptedException {
+        try {
+            Optional<LockGrant> grant = lock.tryAcquire(longest);
+            // A timed wait also ends empty in an outage, which a try without a wait reports.
+            return grant.isPresent() ? grant : lock.tryAcquire(Duration.ZERO);
+        } catch (CancellationException cancelled) {
+            Thread.interrupted();
+            InterruptedException interrupted = new InterruptedException(cancelled.getMessage());
+            interrupted.initCause(cancelled);
+            throw interrupted;
+        }
     }
 
     /**
@@ -167,4 +181,16 @@ final class ClusterNamedLock implements NamedLock {
     /** Does nothing: the lock has no resources of its own. */
     @Override
     public void close() {}
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterNamedLock lock
+                && names.equals(lock.names)
+                && holds.equals(lock.holds);
+    }
+
+    @Override
+    public int hashCode() {
+        return names.hashCode();
+    }
 }

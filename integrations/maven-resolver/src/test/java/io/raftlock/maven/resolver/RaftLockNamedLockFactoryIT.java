@@ -9,6 +9,7 @@ import io.raftlock.testkit.host.LoopbackPorts;
 
 import org.eclipse.aether.named.NamedLock;
 import org.eclipse.aether.named.NamedLockKey;
+import org.eclipse.aether.named.support.LockUpgradeNotSupportedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,10 +106,31 @@ class RaftLockNamedLockFactoryIT {
         NamedLock lock = lock(build, "upgrade");
         assertThat(lock.lockShared(1, TimeUnit.MINUTES)).isTrue();
         assertThatThrownBy(() -> lock.lockExclusively(1, TimeUnit.MINUTES))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("\"upgrade\" shared");
+                .isInstanceOf(LockUpgradeNotSupportedException.class)
+                .hasMessageContaining("name='upgrade'");
         lock.unlock();
         assertThat(lockExclusively(other, "upgrade")).isTrue();
+    }
+
+    @Test
+    void anInterruptEndsTheWaitAndLeavesNothingHeld() throws Exception {
+        assertThat(lockExclusively(other, "interrupt-2")).isTrue();
+        NamedLock both = lock(build, "interrupt-1", "interrupt-2");
+        Thread waiter = Thread.currentThread();
+        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(waiter::interrupt);
+        assertThatThrownBy(() -> both.lockExclusively(1, TimeUnit.MINUTES))
+                .isInstanceOf(InterruptedException.class);
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(lockExclusively(other, "interrupt-1")).isTrue();
+    }
+
+    @Test
+    void equalNamesGiveEqualLocks() {
+        assertThat(lock(build, "a", "b"))
+                .isEqualTo(lock(build, "b", "a"))
+                .hasSameHashCodeAs(lock(build, "b", "a"))
+                .isNotEqualTo(lock(build, "a"))
+                .isNotEqualTo(lock(other, "a", "b"));
     }
 
     @Test
@@ -175,10 +197,12 @@ class RaftLockNamedLockFactoryIT {
     }
 
     @Test
-    void aClusterThatIsAwayIsReportedBeforeTheTimeIsOver() {
+    void aClusterThatIsAwayIsReportedHoweverLongTheWait() {
         String unused = "127.0.0.1:" + new LoopbackPorts().next();
         setEndpoints(unused);
         try {
+            assertThatThrownBy(() -> lock(build, "a").lockShared(50, TimeUnit.MILLISECONDS))
+                    .isInstanceOf(ClusterUnavailableException.class);
             assertThatThrownBy(() -> lock(build, "a", "b").lockShared(10, TimeUnit.MINUTES))
                     .isInstanceOf(ClusterUnavailableException.class)
                     .hasMessageContaining(unused);

@@ -28,6 +28,8 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
     /** The longest end that a hold can have. In effect, it lasts as long as its session. */
     private static final Duration NO_END = Duration.ofDays(3_650);
 
+    private final LocksInUse<DistributedLock> inUse = new LocksInUse<>();
+    private final SpringExceptions exceptions = new SpringExceptions();
     private final RaftLockClient client;
     private final String prefix;
 
@@ -49,7 +51,18 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
     }
 
     /**
-     * Returns the lock with that key. Sends nothing.
+     * Sets whether locks fail as those of Spring's own registries do. After a loss, {@code unlock}
+     * then throws {@link java.util.ConcurrentModificationException} and {@code renewLock} {@link
+     * IllegalStateException}. An acquire that fails, or whose time runs out while the cluster does
+     * not answer, throws {@link org.springframework.dao.CannotAcquireLockException}. The client's
+     * exception is the cause. Default: false. Set it before the first lock is obtained.
+     */
+    public void setTranslateExceptions(boolean translate) {
+        exceptions.setEnabled(translate);
+    }
+
+    /**
+     * Returns the lock with that key: the same instance for as long as it is in use. Sends nothing.
      *
      * @param lockKey a text; with the prefix, at most 512 bytes of UTF-8 without control characters
      * @throws IllegalArgumentException if the key is not a text
@@ -57,6 +70,11 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
      */
     @Override
     public DistributedLock obtain(Object lockKey) {
+        DistributedLock lock = lock(lockKey);
+        return inUse.intern(exceptions.isEnabled() ? new RegistryLock(lock, exceptions) : lock);
+    }
+
+    private DistributedLock lock(Object lockKey) {
         if (lockKey instanceof String key) {
             return client.lock(prefix + key);
         }
@@ -74,7 +92,7 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
      */
     @Override
     public void renewLock(Object lockKey) {
-        obtain(lockKey).extend(NO_END);
+        exceptions.renew(() -> lock(lockKey).extend(NO_END));
     }
 
     /** Does nothing: a lock that nobody uses takes no memory. */

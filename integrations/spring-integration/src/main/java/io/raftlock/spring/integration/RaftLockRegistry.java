@@ -29,6 +29,8 @@ public final class RaftLockRegistry
     /** The longest end that a hold can have. In effect, it lasts as long as its session. */
     private static final Duration NO_END = Duration.ofDays(3_650);
 
+    private final LocksInUse<DistributedLock> inUse = new LocksInUse<>();
+    private final SpringExceptions exceptions = new SpringExceptions();
     private final RaftLockClient client;
     private final String prefix;
 
@@ -50,7 +52,18 @@ public final class RaftLockRegistry
     }
 
     /**
-     * Returns the lock with that key. Sends nothing.
+     * Sets whether locks fail as those of Spring's own registries do. After a loss, {@code unlock}
+     * then throws {@link java.util.ConcurrentModificationException} and {@code renewLock} {@link
+     * IllegalStateException}. An acquire that fails, or whose time runs out while the cluster does
+     * not answer, throws {@link org.springframework.dao.CannotAcquireLockException}. The client's
+     * exception is the cause. Default: false. Set it before the first lock is obtained.
+     */
+    public void setTranslateExceptions(boolean translate) {
+        exceptions.setEnabled(translate);
+    }
+
+    /**
+     * Returns the lock with that key: the same instance for as long as it is in use. Sends nothing.
      *
      * @param lockKey a text; with the prefix, at most 512 bytes of UTF-8 without control characters
      * @throws IllegalArgumentException if the key is not a text
@@ -58,7 +71,7 @@ public final class RaftLockRegistry
      */
     @Override
     public DistributedLock obtain(Object lockKey) {
-        return new RegistryLock(lock(lockKey));
+        return inUse.intern(new RegistryLock(lock(lockKey), exceptions));
     }
 
     private io.raftlock.client.DistributedLock lock(Object lockKey) {
@@ -90,7 +103,7 @@ public final class RaftLockRegistry
      */
     @Override
     public void renewLock(Object lockKey, Duration ttl) {
-        lock(lockKey).extend(ttl);
+        exceptions.renew(() -> lock(lockKey).extend(ttl));
     }
 
     /** Does nothing: a lock that nobody uses takes no memory. */
