@@ -31,9 +31,8 @@ final class Availability {
         return null;
     }
 
-    /** Whether the claim is for one mutex whose name is not in use, as most are. */
-    boolean isUncontended(Claim claim) {
-        LockRequest wanted = claim.lock();
+    /** Whether the request is for one mutex whose name is not in use, as most are. */
+    boolean isUncontended(LockRequest wanted) {
         return wanted.mode().kind() == LockMode.Kind.MUTEX
                 && !wanted.isSet()
                 && locks.find(wanted.name()) == null

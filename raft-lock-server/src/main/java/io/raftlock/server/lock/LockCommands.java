@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
@@ -113,13 +114,15 @@ final class LockCommands {
         if (!RequestBounds.hold(acquire.lock())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        Claim claim = new Claim(session.id(), acquire.number(), locks.sharingName(acquire.lock()));
+        boolean isUncontended = availability.isUncontended(acquire.lock());
+        LockRequest wanted = isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
+        Claim claim = new Claim(session.id(), acquire.number(), wanted);
         endExpired(at, claim.names());
         Outcome overQuota = quotas.objectionToLocks(session, claim);
         if (overQuota != null) {
             return overQuota;
         }
-        if (availability.isUncontended(claim)) {
+        if (isUncontended) {
             return grantAtOnce(at, session, claim);
         }
         recalls.recall(acquire.lock(), notices);

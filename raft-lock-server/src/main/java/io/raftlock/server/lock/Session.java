@@ -20,11 +20,6 @@ final class Session {
     private static final LockRequest ANY_LOCK = new LockRequest(new LockName("any"), 0, 0, "");
     private static final Comparator<Claim> BY_NUMBER =
             (one, other) -> Long.compare(one.number(), other.number());
-    private static final Comparator<Claim> BY_OWNER =
-            (one, other) -> {
-                int byOwner = Long.compare(one.lock().owner(), other.lock().owner());
-                return byOwner == 0 ? Long.compare(one.number(), other.number()) : byOwner;
-            };
 
     private final SessionId id;
     private final SessionSecret secret;
@@ -47,7 +42,7 @@ final class Session {
     private final TreeSet<Claim> holds = new TreeSet<>(BY_NUMBER);
 
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
-    private final TreeSet<Claim> holdsByOwner = new TreeSet<>(BY_OWNER);
+    private final HoldsByOwner holdsByOwner = new HoldsByOwner(holds);
 
     Session(
             SessionId id,
@@ -151,7 +146,7 @@ final class Session {
 
     void addHold(Claim claim) {
         Invariant.check(holds.add(claim), "a request claims once");
-        holdsByOwner.add(claim);
+        holdsByOwner.added(claim);
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         if (!waits.isEmpty()) {
             updateBlocked(claim);
@@ -161,7 +156,7 @@ final class Session {
     /** Removes a hold. */
     void remove(Claim claim) {
         Invariant.check(holds.remove(claim), "a hold is known to its session");
-        holdsByOwner.remove(claim);
+        holdsByOwner.removed(claim);
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
         if (!waits.isEmpty()) {
@@ -199,8 +194,7 @@ final class Session {
 
     /** Whether the claim's owner holds any lock. */
     boolean hasHolds(Claim claim) {
-        Claim last = holdsByOwner.floor(new Claim(id, Long.MAX_VALUE, claim.lock()));
-        return last != null && last.lock().owner() == claim.lock().owner();
+        return holdsByOwner.hasAny(claim);
     }
 
     /** Returns a copy, in the order of the requests. */

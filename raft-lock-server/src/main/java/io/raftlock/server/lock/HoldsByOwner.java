@@ -1,0 +1,63 @@
+package io.raftlock.server.lock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.TreeSet;
+
+/**
+ * Answers whether an owner within a session holds anything. Owned by the state machine.
+ *
+ * <p>Only waits ask, while every grant and release would pay for an index. So a few holds are
+ * scanned, and the index exists only while the session has many.
+ */
+final class HoldsByOwner {
+    private static final int MOST_SCANNED = 128;
+    private static final Comparator<Claim> ORDER =
+            (one, other) -> {
+                int byOwner = Long.compare(one.lock().owner(), other.lock().owner());
+                return byOwner == 0 ? Long.compare(one.number(), other.number()) : byOwner;
+            };
+
+    private final TreeSet<Claim> holds;
+    private @Nullable TreeSet<Claim> index;
+
+    /**
+     * @param holds of the session, which reports each change after it has made it
+     */
+    HoldsByOwner(TreeSet<Claim> holds) {
+        this.holds = holds;
+    }
+
+    void added(Claim hold) {
+        if (index != null) {
+            index.add(hold);
+        } else if (holds.size() > MOST_SCANNED) {
+            index = new TreeSet<>(ORDER);
+            index.addAll(holds);
+        }
+    }
+
+    void removed(Claim hold) {
+        if (holds.size() <= MOST_SCANNED / 2) {
+            index = null;
+        } else if (index != null) {
+            index.remove(hold);
+        }
+    }
+
+    /** Whether the claim's owner holds any lock. */
+    boolean hasAny(Claim claim) {
+        long owner = claim.lock().owner();
+        if (index != null) {
+            Claim last = index.floor(new Claim(claim.session(), Long.MAX_VALUE, claim.lock()));
+            return last != null && last.lock().owner() == owner;
+        }
+        for (Claim hold : holds) {
+            if (hold.lock().owner() == owner) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
