@@ -23,6 +23,19 @@
       <artifactId>raft-lock-embedded</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- For the in-memory cluster. The jar gets the classes that it needs, which use no library but the client's. -->
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-server</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -37,22 +50,30 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For the cluster in memory. The jar gets the classes that it needs, which use no library but the client's. -->
-    <dependency>
-      <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-server</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <!-- Used only in tests that Spring runs. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-beans</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -65,49 +86,62 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-beans</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-context</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-test</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a second build would shade the shaded jar, and keep its old classes. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.1</version>
         <executions>
           <execution>
+            <!-- Adds every class of the server that this module refers to, directly or not. -->
             <id>in-memory-node</id>
             <goals>
-              <goal>unpack-dependencies</goal>
+              <goal>shade</goal>
             </goals>
-            <phase>prepare-package</phase>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-              <includeArtifactIds>raft-lock-server</includeArtifactIds>
-              <includes>io/raftlock/server/format/**,io/raftlock/server/lock/**,io/raftlock/server/log/**,io/raftlock/server/memory/**,io/raftlock/server/net/**,io/raftlock/server/session/**,io/raftlock/server/tls/**,io/raftlock/server/wire/**</includes>
+              <artifactSet>
+                <includes>
+                  <include>io.raftlock:raft-lock-server</include>
+                </includes>
+              </artifactSet>
+              <minimizeJar>true</minimizeJar>
+              <filters>
+                <filter>
+                  <artifact>io.raftlock:raft-lock-server</artifact>
+                  <excludes>
+                    <!-- All resources, such as its logback.xml. -->
+                    <exclude>%regex[.*(?&lt;![.]class)]</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <excludes>
-            <!-- Tested in their own module. -->
-            <exclude>io/raftlock/server/**</exclude>
-          </excludes>
+          <ignoredUnusedDeclaredDependencies combine.children="append">
+            <!-- The classes of the server use it. -->
+            <d>org.slf4j:slf4j-api</d>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>
+            <classpathDependencyExclude>io.raftlock:raft-lock-server</classpathDependencyExclude>
+          </classpathDependencyExcludes>
         </configuration>
       </plugin>
     </plugins>

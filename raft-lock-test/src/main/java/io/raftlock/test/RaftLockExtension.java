@@ -4,6 +4,7 @@ import io.raftlock.client.RaftLockClient;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -13,13 +14,18 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /**
  * Starts the cluster of a test class when a parameter first needs it. Tests that run in parallel
- * share it.
+ * share it. A test that Spring runs gets the cluster of its application context instead.
  */
 final class RaftLockExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(RaftLockExtension.class);
+
+    /** By name, since Spring is optional. */
+    private static final String SPRING_EXTENSION =
+            "org.springframework.test.context.junit.jupiter.SpringExtension";
 
     /** The clients that were made for one test, or for all tests of a class. */
     private static final class Clients extends ConcurrentLinkedQueue<RaftLockClient> {}
@@ -32,9 +38,12 @@ final class RaftLockExtension implements ParameterResolver, AfterEachCallback, A
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type == RaftLockClient.class
-                || TestCluster.class.isAssignableFrom(type)
-                || (type == String.class && parameter.isAnnotated(Endpoints.class));
+        boolean isSupported =
+                type == RaftLockClient.class
+                        || TestCluster.class.isAssignableFrom(type)
+                        || (type == String.class && parameter.isAnnotated(Endpoints.class));
+        return isSupported
+                && !(isSpringTest(context) && SpringClusters.isAutowired(parameter, context));
     }
 
     @Override
@@ -64,30 +73,54 @@ final class RaftLockExtension implements ParameterResolver, AfterEachCallback, A
         ExtensionContext owner = owner(context);
         return store(owner)
                 .getOrComputeIfAbsent(
-                        owner.getRequiredTestClass(), RaftLockExtension::start, TestCluster.class);
+                        owner.getRequiredTestClass(), testClass -> open(owner), ClusterLease.class)
+                .cluster();
     }
 
-    /** Returns the context of the innermost class that has the annotation. */
+    /**
+     * Returns the context of the class that the cluster belongs to: the innermost one that has the
+     * annotation or, with Spring, the test's own, which may have its own application context.
+     */
     private static ExtensionContext owner(ExtensionContext context) {
+        boolean isClass = context.getElement().filter(Class.class::isInstance).isPresent();
         return AnnotationSupport.isAnnotated(context.getElement(), RaftLockTest.class)
+                        || (isClass && isSpringTest(context))
                 ? context
                 : owner(context.getParent().orElseThrow());
     }
 
-    private static TestCluster start(Class<?> testClass) {
+    private static boolean isSpringTest(ExtensionContext context) {
+        return AnnotationSupport.findRepeatableAnnotations(context.getElement(), ExtendWith.class)
+                        .stream()
+                        .flatMap(extendWith -> Stream.of(extendWith.value()))
+                        .anyMatch(extension -> extension.getName().equals(SPRING_EXTENSION))
+                || context.getParent().filter(RaftLockExtension::isSpringTest).isPresent();
+    }
+
+    private static ClusterLease open(ExtensionContext owner) {
+        Class<?> testClass = owner.getRequiredTestClass();
+        if (isSpringTest(owner)) {
+            return SpringClusters.lease(testClass);
+        }
         RaftLockTest annotation =
                 AnnotationSupport.findAnnotation(testClass, RaftLockTest.class).orElseThrow();
-        return annotation.value() == InMemoryCluster.class
-                ? new InMemoryCluster()
-                : new TestCluster();
+        TestCluster cluster = TestCluster.start(annotation.value());
+        return new ClusterLease(cluster, cluster::close);
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        TestCluster used =
-                store(context).get(owner(context).getRequiredTestClass(), TestCluster.class);
-        if (used != null) {
-            used.recover();
+        // A nested test can have disturbed the cluster of an enclosing class.
+        for (ExtensionContext each = context;
+                each.getTestClass().isPresent();
+                each = each.getParent().orElseThrow()) {
+            ClusterLease used = store(each).get(each.getRequiredTestClass(), ClusterLease.class);
+            if (used != null) {
+                used.cluster().recover();
+            }
+            if (AnnotationSupport.isAnnotated(each.getElement(), RaftLockTest.class)) {
+                break;
+            }
         }
         closeClients(context);
     }
@@ -95,9 +128,10 @@ final class RaftLockExtension implements ParameterResolver, AfterEachCallback, A
     @Override
     public void afterAll(ExtensionContext context) {
         closeClients(context);
-        TestCluster own = store(context).remove(context.getRequiredTestClass(), TestCluster.class);
+        ClusterLease own =
+                store(context).remove(context.getRequiredTestClass(), ClusterLease.class);
         if (own != null) {
-            own.close();
+            own.release().run();
         }
     }
 

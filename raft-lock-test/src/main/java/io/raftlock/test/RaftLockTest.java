@@ -30,6 +30,10 @@ import java.lang.annotation.Target;
  *     }
  * }
  * }</pre>
+ *
+ * <p>In a test that Spring runs, such as a {@code @SpringBootTest}, it also sets {@code
+ * raft-lock.endpoints}. The cluster then belongs to the application context: classes that share a
+ * cached context share its cluster. An {@code @Autowired} client is the application's own.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

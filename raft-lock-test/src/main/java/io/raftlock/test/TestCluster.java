@@ -34,6 +34,11 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
         this.node = node;
     }
 
+    /** Starts a cluster of the type that {@link RaftLockTest#value} names. */
+    static TestCluster start(Class<? extends TestCluster> type) {
+        return type == InMemoryCluster.class ? new InMemoryCluster() : new TestCluster();
+    }
+
     /**
      * Returns the address for {@code RaftLockClient.builder().endpoints} or the property {@code
      * raft-lock.endpoints}. It does not change.
