@@ -18,6 +18,7 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = {EmbeddedNodeAutoConfiguration.class, RaftLockAutoConfiguration.class})
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnEnabledHealthIndicator("raft-lock")
+@ConditionalOnProperty(name = "raft-lock.enabled", matchIfMissing = true)
 @ConditionalOnSingleCandidate(RaftLockClient.class)
 class Boot3HealthAutoConfiguration {
 
