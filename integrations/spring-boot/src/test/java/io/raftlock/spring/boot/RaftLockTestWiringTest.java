@@ -30,16 +30,15 @@ import org.springframework.test.context.TestPropertySource;
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class RaftLockTestWiringTest {
     private static String outerEndpoints;
-    private static RaftLockClient outerClient;
+    private static RaftLockClient cachedClient;
 
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({EmbeddedNodeAutoConfiguration.class, RaftLockAutoConfiguration.class})
     static class Application {}
 
     @BeforeAll
-    static void remember(@Endpoints String endpoints, @Autowired RaftLockClient own) {
+    static void remember(@Endpoints String endpoints) {
         outerEndpoints = endpoints;
-        outerClient = own;
     }
 
     private static void assertSameCluster(RaftLockClient own, RaftLockClient other) {
@@ -63,22 +62,24 @@ class RaftLockTestWiringTest {
         void hasAClusterOfItsOwn(
                 @Autowired RaftLockClient own, RaftLockClient other, @Endpoints String endpoints) {
             assertThat(endpoints).isNotEqualTo(outerEndpoints);
-            assertSameCluster(own, other);
-        }
-    }
-
-    @Nested
-    @Order(2)
-    class TheCachedContext {
-        @Test
-        void stillHasItsCluster(@Autowired RaftLockClient own, RaftLockClient other) {
-            assertThat(own).isSameAs(outerClient);
+            cachedClient = own;
             assertSameCluster(own, other);
         }
     }
 
     @Nested
     @Order(3)
+    @TestPropertySource(properties = "raft-lock.client-name=another")
+    class TheCachedContext {
+        @Test
+        void stillHasItsCluster(@Autowired RaftLockClient own, RaftLockClient other) {
+            assertThat(own).isSameAs(cachedClient);
+            assertSameCluster(own, other);
+        }
+    }
+
+    @Nested
+    @Order(2)
     @TestPropertySource(properties = "raft-lock.endpoints=127.0.0.1:1")
     class APropertyOfTheTest {
         @Test
