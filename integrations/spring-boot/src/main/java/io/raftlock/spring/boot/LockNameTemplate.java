@@ -13,6 +13,7 @@ import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.common.TemplateParserContext;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -20,23 +21,36 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.StringUtils;
 
 import java.lang.reflect.Method;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The name of a lock, with SpEL expressions on the arguments of a method. */
 final class LockNameTemplate {
     private static final SpelExpressionParser PARSER = new SpelExpressionParser();
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
+    /** Matches <code>#id</code>, <code>{id}</code> and <code>{order.id}</code>. */
+    private static final Pattern FOREIGN_REFERENCE =
+            Pattern.compile(
+                    "#(\\p{javaJavaIdentifierPart}+)"
+                            + "|\\{\\s*(\\p{javaJavaIdentifierPart}+)(?:\\.[^{}#]*)?\\s*}");
+
     private final Method method;
     private final List<Expression> parts;
     private final BeanResolver beans;
+    private final NameConverter converter;
 
     private LockNameTemplate(Method method, List<Expression> parts, BeanResolver beans) {
         this.method = method;
         this.parts = parts;
         this.beans = beans;
+        this.converter = new NameConverter(method);
     }
 
     /**
@@ -54,7 +68,7 @@ final class LockNameTemplate {
         LockNameTemplate parsed =
                 new LockNameTemplate(
                         method, partsOf(method, text), new BeanFactoryResolver(beanFactory));
-        parsed.checkNames();
+        parsed.check();
         return parsed;
     }
 
@@ -72,28 +86,62 @@ final class LockNameTemplate {
         }
     }
 
-    private void checkNames() {
-        Set<String> known = variables();
+    private void check() {
+        Map<String, Class<?>> parameters = parameters();
+        Set<String> known = new HashSet<>(List.of("#root", "#this"));
+        parameters.keySet().forEach(name -> known.add("#" + name));
         for (Expression part : parts) {
             if (part instanceof SpelExpression expression) {
                 checkNames(expression.getAST(), true, known);
+                checkTypes(expression.getAST(), parameters);
+            } else {
+                checkLiteral(part.getExpressionString(), parameters.keySet());
             }
         }
     }
 
-    /** Returns what SpEL calls the arguments. */
-    private Set<String> variables() {
-        List<String> names = new ArrayList<>(List.of("#root", "#this"));
-        for (int i = 0; i < method.getParameterCount(); i++) {
-            names.addAll(List.of("#p" + i, "#a" + i));
-        }
+    /** Returns the types of the parameters, by all names that SpEL has for them. */
+    private Map<String, Class<?>> parameters() {
+        Map<String, Class<?>> parameters = new HashMap<>();
+        Class<?>[] types = method.getParameterTypes();
         String[] declared = NAMES.getParameterNames(method);
-        if (declared != null) {
-            for (String name : declared) {
-                names.add("#" + name);
+        for (int i = 0; i < types.length; i++) {
+            parameters.put("p" + i, types[i]);
+            parameters.put("a" + i, types[i]);
+            if (declared != null) {
+                parameters.put(declared[i], types[i]);
             }
         }
-        return Set.copyOf(names);
+        return parameters;
+    }
+
+    /** A parameter in the syntax of another library would be taken as plain text. */
+    private void checkLiteral(String text, Set<String> parameters) {
+        Matcher reference = FOREIGN_REFERENCE.matcher(text);
+        while (reference.find()) {
+            String word = Objects.requireNonNullElse(reference.group(1), reference.group(2));
+            if (parameters.contains(word)) {
+                throw new InvalidLockedException(
+                        method,
+                        "has %s in its name, which is plain text and not the parameter %s"
+                                .formatted(reference.group(), word),
+                        "Write #{#%s} for the parameter.".formatted(word));
+            }
+        }
+    }
+
+    /** Checks parameters that become text as they are. Other values are known only in a call. */
+    private void checkTypes(SpelNode node, Map<String, Class<?>> parameters) {
+        if (node instanceof VariableReference) {
+            Class<?> type = parameters.get(node.toStringAST().substring(1));
+            if (type != null) {
+                converter.checkType(type);
+            }
+        } else if (node instanceof OpPlus) {
+            for (int i = 0; i < node.getChildCount(); i++) {
+                checkTypes(node.getChild(i), parameters);
+            }
+        }
     }
 
     /**
@@ -124,15 +172,16 @@ final class LockNameTemplate {
     /**
      * Returns the name for a call.
      *
-     * @throws IllegalArgumentException if a part of it is null
+     * @throws IllegalArgumentException if a part of it is null, or cannot name a lock
      */
     String resolve(Object target, @Nullable Object[] arguments) {
         MethodBasedEvaluationContext context =
                 new MethodBasedEvaluationContext(target, method, arguments, NAMES);
         context.setBeanResolver(beans);
+        context.setTypeConverter(converter);
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
-            String value = part.getValue(context, String.class);
+            String value = converter.convert(part.getValue(context));
             if (value == null) {
                 throw new IllegalArgumentException(
                         "the lock of %s has no name, because %s is null"
@@ -140,6 +189,7 @@ final class LockNameTemplate {
             }
             name.append(value);
         }
+        converter.checkName(name.toString(), arguments);
         return name.toString();
     }
 }
