@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 /** A hold that no thread owns. Safe for use by several threads. */
 final class GrantHeldLock implements HeldLock {
     private final LockGrant grant;
+    private final boolean isExclusive;
 
-    GrantHeldLock(LockGrant grant) {
+    GrantHeldLock(LockGrant grant, boolean isExclusive) {
         this.grant = grant;
+        this.isExclusive = isExclusive;
     }
 
     @Override
@@ -23,6 +25,11 @@ final class GrantHeldLock implements HeldLock {
     @Override
     public List<String> names() {
         return grant.lockNames();
+    }
+
+    @Override
+    public boolean isExclusive() {
+        return isExclusive;
     }
 
     @Override

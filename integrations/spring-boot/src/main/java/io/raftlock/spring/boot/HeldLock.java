@@ -17,6 +17,9 @@ interface HeldLock {
     /** Returns the names of all locks of a set, in order, or else the only name. */
     List<String> names();
 
+    /** Returns whether nobody else can hold the lock at the same time. */
+    boolean isExclusive();
+
     /**
      * Returns the fencing token.
      *

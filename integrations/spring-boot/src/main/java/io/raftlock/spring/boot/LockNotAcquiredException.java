@@ -1,16 +1,29 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.ClusterUnavailableException;
+
 import java.time.Duration;
 
-/** A {@link Locked} method did not run, because its lock was not acquired in time. */
+/**
+ * A {@link Locked} method did not run, because its lock was not acquired in time. If the cluster
+ * did not answer, the cause is a {@link ClusterUnavailableException}.
+ */
 public final class LockNotAcquiredException extends RuntimeException {
     private final String lockName;
 
     LockNotAcquiredException(String lockName, Duration waited) {
-        super(
-                "the lock \"%s\" was not acquired within %d ms: another holder has it, or the cluster did not answer"
-                        .formatted(lockName, waited.toMillis()));
+        super(message(lockName, waited, "another holder has it"));
         this.lockName = lockName;
+    }
+
+    LockNotAcquiredException(String lockName, Duration waited, ClusterUnavailableException cause) {
+        super(message(lockName, waited, "the cluster is unavailable"), cause);
+        this.lockName = lockName;
+    }
+
+    private static String message(String lockName, Duration waited, String reason) {
+        return "the lock \"%s\" was not acquired within %d ms: %s"
+                .formatted(lockName, waited.toMillis(), reason);
     }
 
     /** Returns the name of the lock. */

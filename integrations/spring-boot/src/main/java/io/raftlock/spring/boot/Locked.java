@@ -55,13 +55,34 @@ public @interface Locked {
     /**
      * The name of the lock. Parts in {@code #{...}} are SpEL expressions. In them, {@code #id} is
      * the parameter of that name, {@code #p0} the first one, and <code>@tenants</code> a bean.
+     *
+     * <p>A value must have a {@code toString} that identifies it. Objects without one, collections
+     * and arrays other than {@code byte[]} and {@code char[]} are refused.
      */
     @AliasFor("value")
     String name() default "";
 
     /**
+     * The names of up to 32 locks that are acquired together, in place of {@link #name}. Their
+     * order does not matter. The method cannot call another that locks only some of them.
+     *
+     * @see io.raftlock.client.RaftLockClient#lockSet
+     */
+    String[] names() default {};
+
+    /** Whether to take an exclusive lock or one side of a read-write lock. Not for sets. */
+    Mode mode() default Mode.EXCLUSIVE;
+
+    /**
+     * How many calls may run at once in the whole cluster. Each call, also a nested one, takes one
+     * permit of a semaphore of that size. Not for sets or read-write locks.
+     */
+    String permits() default "";
+
+    /**
      * How long to wait for the lock. After that, the call throws {@link LockNotAcquiredException}.
-     * Default: as long as it takes, or not at all with {@link #skipIfTaken}.
+     * Default: not at all with {@link #skipIfTaken}, otherwise {@code raft-lock.locked.max-wait},
+     * and without that as long as it takes.
      */
     String maxWait() default "";
 
@@ -74,13 +95,25 @@ public @interface Locked {
     /**
      * For how long the lock stays taken at least, also if the method ends earlier. Keeps a
      * scheduled job from running again on an instance whose clock is behind. Default: no longer
-     * than the method runs.
+     * than the method runs. Only for a single exclusive lock.
      */
     String minHold() default "";
 
     /**
-     * Whether the method is left out, without an exception, if the lock is not acquired. For
-     * scheduled jobs that one instance of a program is to run; only for methods without a result.
+     * Whether the method is left out, without an exception, if the lock is taken. For scheduled
+     * jobs that one instance of a program is to run; only for methods without a result. If the
+     * cluster does not answer, the call throws {@link
+     * io.raftlock.client.ClusterUnavailableException}.
      */
     boolean skipIfTaken() default false;
+
+    /** How a lock is held. A name is either an exclusive lock or a read-write lock, not both. */
+    enum Mode {
+        /** The lock of {@link io.raftlock.client.RaftLockClient#lock}. */
+        EXCLUSIVE,
+        /** The side of a read-write lock that readers share. */
+        READ,
+        /** The side of a read-write lock that excludes readers and other writers. */
+        WRITE
+    }
 }

@@ -11,6 +11,8 @@ import org.springframework.util.StringUtils;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A method with {@link Locked}, and what that says.
@@ -18,11 +20,13 @@ import java.time.Duration;
  * @param maxWait null for no limit
  */
 record LockedMethod(
-        LockNameTemplate lockName,
+        List<LockNameTemplate> lockNames,
+        LockKind kind,
         @Nullable Duration maxWait,
         AcquireOptions options,
         boolean skipIfTaken,
-        ResultKind result) {
+        ResultKind result,
+        boolean hasMinHold) {
 
     /**
      * Parses the annotation.
@@ -37,8 +41,8 @@ record LockedMethod(
             Locked locked,
             ConfigurableBeanFactory beanFactory,
             LockedProperties properties) {
-        ResultKind kind = ResultKind.of(method, result);
-        if (locked.skipIfTaken() && !kind.canBeEmpty() && result != void.class) {
+        ResultKind resultKind = ResultKind.of(method, result);
+        if (locked.skipIfTaken() && !resultKind.canBeEmpty() && result != void.class) {
             throw new InvalidLockedException(
                     method,
                     "has skipIfTaken, but the method has a result, which would be missing",
@@ -48,23 +52,47 @@ record LockedMethod(
         if (maxWait == null) {
             maxWait = locked.skipIfTaken() ? Duration.ZERO : properties.maxWait();
         }
+        List<LockNameTemplate> names = names(method, locked, beanFactory);
+        boolean hasMinHold = duration(method, "minHold", locked.minHold(), beanFactory) != null;
+        String permits = beanFactory.resolveEmbeddedValue(locked.permits());
         return new LockedMethod(
-                LockNameTemplate.parse(method, locked.name(), beanFactory),
+                names,
+                LockKind.parse(method, names.size(), locked.mode(), permits, hasMinHold),
                 maxWait,
                 options(method, locked, beanFactory),
                 locked.skipIfTaken(),
-                kind);
+                resultKind,
+                hasMinHold);
     }
 
     /** Returns the lock that a call with these arguments needs. */
     LockRequest request(RaftLockClient client, Object target, @Nullable Object[] arguments) {
-        return new LockRequest(this, client.lock(lockName.resolve(target, arguments)));
+        return new LockRequest(
+                this,
+                client,
+                lockNames.stream().map(name -> name.resolve(target, arguments)).toList());
+    }
+
+    private static List<LockNameTemplate> names(
+            Method method, Locked locked, ConfigurableBeanFactory beanFactory) {
+        if (locked.names().length == 0) {
+            return List.of(LockNameTemplate.parse(method, locked.name(), beanFactory));
+        }
+        if (!locked.name().isEmpty()) {
+            throw new InvalidLockedException(
+                    method, "has both name and names", "List all locks in names.");
+        }
+        return Stream.of(locked.names())
+                .map(name -> LockNameTemplate.parse(method, name, beanFactory))
+                .toList();
     }
 
     private static AcquireOptions options(
             Method method, Locked locked, ConfigurableBeanFactory beanFactory) {
         AcquireOptions options =
-                AcquireOptions.defaults().metadata(ClassUtils.getQualifiedMethodName(method));
+                AcquireOptions.defaults()
+                        .failIfUnavailable()
+                        .metadata(ClassUtils.getQualifiedMethodName(method));
         Duration maxHold = duration(method, "maxHold", locked.maxHold(), beanFactory);
         Duration minHold = duration(method, "minHold", locked.minHold(), beanFactory);
         try {

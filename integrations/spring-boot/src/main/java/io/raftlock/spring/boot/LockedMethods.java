@@ -9,10 +9,14 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -27,7 +31,24 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
     LockedMethods(ConfigurableBeanFactory beanFactory, LockedProperties properties) {
         this.properties = properties;
         this.beanFactory = beanFactory;
-        setClassFilter(type -> AnnotationUtils.isCandidateClass(type, Locked.class));
+        setClassFilter(this::hasLockedMethods);
+    }
+
+    /** Parses all methods of a class, because Spring looks no further than the first match. */
+    private boolean hasLockedMethods(Class<?> targetClass) {
+        if (!AnnotationUtils.isCandidateClass(targetClass, Locked.class)) {
+            return false;
+        }
+        Set<Class<?>> types = new LinkedHashSet<>();
+        types.add(ClassUtils.getUserClass(targetClass));
+        types.addAll(ClassUtils.getAllInterfacesForClassAsSet(targetClass));
+        boolean found = false;
+        for (Class<?> type : types) {
+            for (Method method : ReflectionUtils.getAllDeclaredMethods(type)) {
+                found |= matches(method, targetClass);
+            }
+        }
+        return found;
     }
 
     @Override
@@ -49,7 +70,7 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
         if (!(locked.getSource() instanceof Method annotated)) {
             return null;
         }
-        requireProxied(specific);
+        requireProxied(specific, targetClass);
         LockedMethod found =
                 LockedMethod.parse(
                         annotated,
@@ -58,10 +79,15 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
                         beanFactory,
                         properties);
         parsed.put(key, found);
+        if (found.maxWait() == null && beanFactory.containsBean(UnboundedWaitWarning.BEAN_NAME)) {
+            beanFactory
+                    .getBean(UnboundedWaitWarning.BEAN_NAME, UnboundedWaitWarning.class)
+                    .report(specific);
+        }
         return found;
     }
 
-    private static void requireProxied(Method method) {
+    private static void requireProxied(Method method, Class<?> targetClass) {
         int modifiers = method.getModifiers();
         if (Modifier.isPrivate(modifiers)
                 || Modifier.isStatic(modifiers)
@@ -70,6 +96,16 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
                     method,
                     "has no effect, because Spring cannot intercept a method that is private, static or final",
                     "Change the method, or take the lock with DistributedLock.run.");
+        }
+        if (!Modifier.isPublic(modifiers)
+                && !Modifier.isProtected(modifiers)
+                && !method.getDeclaringClass()
+                        .getPackageName()
+                        .equals(targetClass.getPackageName())) {
+            throw new InvalidLockedException(
+                    method,
+                    "has no effect, because Spring cannot intercept a package-private method that is inherited from another package",
+                    "Make the method protected or public.");
         }
     }
 }

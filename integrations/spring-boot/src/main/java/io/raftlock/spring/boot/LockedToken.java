@@ -17,13 +17,17 @@ public final class LockedToken {
      * @throws io.raftlock.client.LockLostException if the lock was lost meanwhile
      */
     public static FencingToken current() {
+        return currentLock().token();
+    }
+
+    static HeldLock currentLock() {
         HeldLock lock = CURRENT.get();
         if (lock == null) {
             throw new IllegalStateException(
                     "no method with @Locked runs on this thread; call it through its Spring bean,"
                             + " and read the token before other threads go on with the work");
         }
-        return lock.token();
+        return lock;
     }
 
     /** What runs under the lock. */

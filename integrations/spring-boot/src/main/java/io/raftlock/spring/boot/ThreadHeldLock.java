@@ -9,9 +9,11 @@ import java.util.concurrent.CompletableFuture;
 /** One reentrant hold of a lock that the current thread owns. */
 final class ThreadHeldLock implements HeldLock {
     private final DistributedLock lock;
+    private final boolean isExclusive;
 
-    ThreadHeldLock(DistributedLock lock) {
+    ThreadHeldLock(DistributedLock lock, boolean isExclusive) {
         this.lock = lock;
+        this.isExclusive = isExclusive;
     }
 
     @Override
@@ -22,6 +24,11 @@ final class ThreadHeldLock implements HeldLock {
     @Override
     public List<String> names() {
         return lock.names();
+    }
+
+    @Override
+    public boolean isExclusive() {
+        return isExclusive;
     }
 
     @Override

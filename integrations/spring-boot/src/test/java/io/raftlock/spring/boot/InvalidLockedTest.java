@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -38,6 +39,56 @@ class InvalidLockedTest {
     static class BrokenTemplate {
         @Locked("orders/#{#id")
         void run(long id) {}
+    }
+
+    /** Spring looks at the methods of a subclass first. */
+    static class BesideFinal extends FinalMethod {
+        @Locked("other")
+        void other() {}
+    }
+
+    static class BesidePrivate extends PrivateMethod {
+        @Locked("other")
+        void other() {}
+    }
+
+    static class StaticMethod {
+        @Locked("orders")
+        static void run() {}
+    }
+
+    static class BesideStatic extends StaticMethod {
+        @Locked("other")
+        void other() {}
+    }
+
+    static class NameAndNames {
+        @Locked(name = "a", names = "b")
+        void run() {}
+    }
+
+    static class ReadSet {
+        @Locked(
+                names = {"a", "b"},
+                mode = Locked.Mode.READ)
+        void run() {}
+    }
+
+    static class SetWithPermits {
+        @Locked(
+                names = {"a", "b"},
+                permits = "2")
+        void run() {}
+    }
+
+    static class WriteWithMinHold {
+        @Locked(name = "a", mode = Locked.Mode.WRITE, minHold = "1s")
+        void run() {}
+    }
+
+    static class NoPermits {
+        @Locked(name = "a", permits = "0")
+        void run() {}
     }
 
     static class NoTime {
@@ -87,6 +138,11 @@ class InvalidLockedTest {
                 Arguments.of(UnknownParameter.class, "#ident, which is not a parameter"),
                 Arguments.of(PlainWord.class, "\"id\", which is not an expression"),
                 Arguments.of(BrokenTemplate.class, "is not a valid template"),
+                Arguments.of(NameAndNames.class, "has both name and names"),
+                Arguments.of(ReadSet.class, "several names and mode READ"),
+                Arguments.of(SetWithPermits.class, "several names and permits"),
+                Arguments.of(WriteWithMinHold.class, "mode WRITE and minHold"),
+                Arguments.of(NoPermits.class, "not a number from 1"),
                 Arguments.of(NoTime.class, "has the maxWait \"soon\", which is not a time"),
                 Arguments.of(NegativeTime.class, "maxHold must be more than zero"),
                 Arguments.of(PrivateMethod.class, "cannot intercept a method that is private"),
@@ -94,6 +150,18 @@ class InvalidLockedTest {
                 Arguments.of(PlainFuture.class, "would release the lock too early"),
                 Arguments.of(Reactive.class, "would release the lock too early"),
                 Arguments.of(SkippedResult.class, "the method has a result"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {BesideFinal.class, BesidePrivate.class, BesideStatic.class})
+    void aMethodThatCannotBeInterceptedIsFoundBesideOthers(Class<?> bean) {
+        runner.withBean(bean)
+                .run(
+                        context ->
+                                assertThat(context)
+                                        .getFailure()
+                                        .rootCause()
+                                        .hasMessageContaining("cannot intercept"));
     }
 
     @ParameterizedTest

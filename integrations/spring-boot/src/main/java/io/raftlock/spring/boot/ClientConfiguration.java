@@ -1,0 +1,75 @@
+package io.raftlock.spring.boot;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftlock.client.RaftLockClient;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
+
+/** The client and the support for {@link Locked}, unless the starter is turned off. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnProperty(name = "raft-lock.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(RaftLockProperties.class)
+@Import(LockedConfiguration.class)
+class ClientConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    RaftLockClient raftLockClient(
+            RaftLockProperties properties,
+            Environment environment,
+            ObjectProvider<RaftLockClientBuilderCustomizer> customizers) {
+        RaftLockClient.Builder builder = RaftLockClient.builder();
+        properties.applyTo(builder, environment.getProperty("spring.application.name", ""));
+        customizers.orderedStream().forEach(each -> each.customize(builder));
+        try {
+            return builder.build();
+        } catch (IllegalArgumentException unusableFile) {
+            throw new InvalidSecurityException(
+                    "raft-lock.tls: " + unusableFile.getMessage(), unusableFile);
+        } catch (IllegalStateException noEndpoints) {
+            throw RaftLockProperties.invalid(
+                    "endpoints",
+                    properties.endpoints(),
+                    "the client needs the address of at least one node, such as lock-1:7401");
+        }
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftLockClient.class)
+    ClientShutdown raftLockClientShutdown(RaftLockClient client, ApplicationContext context) {
+        return new ClientShutdown(client, context);
+    }
+
+    @Bean(UnboundedWaitWarning.BEAN_NAME)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnWebApplication
+    static UnboundedWaitWarning raftLockUnboundedWaitWarning() {
+        return new UnboundedWaitWarning();
+    }
+
+    /** Adds the client's meters to the program's registry. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static class Metrics {
+        @Bean
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        RaftLockClientBuilderCustomizer raftLockMetrics(ObjectProvider<MeterRegistry> registry) {
+            return builder -> registry.ifUnique(builder::meterRegistry);
+        }
+    }
+}
