@@ -55,8 +55,23 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.aspectj</groupId>
+      <artifactId>aspectjweaver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-hibernate</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -79,6 +94,12 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>2.0.13</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -86,10 +107,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
+            <d>org.aspectj:aspectjweaver</d>
+            <d>org.postgresql:postgresql</d>
+            <d>org.springframework.boot:spring-boot-hibernate</d>
             <d>org.springframework.boot:spring-boot-starter-*</d>
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
             <d>io.raftlock:raft-lock-client</d>
+            <d>jakarta.persistence:jakarta.persistence-api</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
         </configuration>
@@ -103,6 +128,11 @@
         </configuration>
       </plugin>
     </plugins>
+    <testResources>
+      <testResource>
+        <directory>../spring-boot/src/test/resources</directory>
+      </testResource>
+    </testResources>
     <testSourceDirectory>../spring-boot/src/test/java</testSourceDirectory>
   </build>
 </project>

@@ -1,5 +1,7 @@
 raft-lock:
   endpoints: 127.0.0.1:7401, 127.0.0.1:7402, 127.0.0.1:7403
+  # Without a limit, an outage of the cluster would block every request thread.
+  locked.max-wait: 5s
 
 spring:
   application.name: accounts

@@ -35,7 +35,7 @@ public class Accounts {
      * Reads the balance, computes, and writes. The lock makes instances take turns, and the fence
      * keeps one that was paused past the end of its lock from overwriting a deposit.
      */
-    @Locked(name = "accounts/#{#id}", maxWait = "5s")
+    @Locked("accounts/#{#id}")
     @Transactional
     public long deposit(long id, long amount) {
         FencingToken token = LockedToken.current();

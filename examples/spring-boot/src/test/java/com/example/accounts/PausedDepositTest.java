@@ -81,8 +81,9 @@ class PausedDepositTest {
         assertThat(first).failsWithin(BOUND);
         jdbc.resumed.release();
 
-        assertThat(second).succeedsWithin(BOUND).isEqualTo(157L);
-        assertThat(jdbc.queryForObject("SELECT balance FROM account", Long.class)).isEqualTo(157);
+        // The first deposit was rolled back.
+        assertThat(second).succeedsWithin(BOUND).isEqualTo(107L);
+        assertThat(jdbc.queryForObject("SELECT balance FROM account", Long.class)).isEqualTo(107);
     }
 
     private CompletableFuture<Long> depositInThread(long amount) {

@@ -5,8 +5,10 @@ import io.raftlock.client.RaftLockClient;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -37,9 +39,28 @@ class LockedConfiguration {
                 new DefaultPointcutAdvisor(
                         methods,
                         new LockedInterceptor(
-                                methods, beanFactory.getBeanProvider(RaftLockClient.class)));
+                                methods,
+                                beanFactory.getBeanProvider(RaftLockClient.class),
+                                properties.freshPersistenceContext()));
         advisor.setOrder(Objects.requireNonNullElse(properties.order(), DEFAULT_ORDER));
         return advisor;
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanPostProcessor raftLockAdviceChains(Environment environment) {
+        return new AdviceChains(LockedProperties.of(environment).order() == null);
+    }
+
+    /** What needs spring-tx. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.transaction.TransactionExecutionListener")
+    static class Transactions {
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static CommitCheck.Installer raftLockCommitCheck() {
+            return new CommitCheck.Installer();
+        }
     }
 
     /** Makes sure that advisors are applied, also with {@code spring.aop.auto=false}. */

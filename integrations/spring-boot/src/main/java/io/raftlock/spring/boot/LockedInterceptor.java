@@ -1,5 +1,6 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
 
 import org.aopalliance.intercept.MethodInterceptor;
@@ -15,92 +16,142 @@ import java.util.concurrent.CompletionStage;
 /** Runs methods under their lock. */
 final class LockedInterceptor implements MethodInterceptor {
     private static final boolean HAS_TRANSACTIONS =
-            ClassUtils.isPresent(
-                    "org.springframework.transaction.support.TransactionSynchronization",
-                    LockedInterceptor.class.getClassLoader());
+            isPresent("org.springframework.transaction.support.TransactionSynchronization");
+    private static final boolean HAS_JPA =
+            isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+                    && isPresent("jakarta.persistence.EntityManager");
 
     private final LockedMethods methods;
     private final ObjectProvider<RaftLockClient> client;
+    private final @Nullable PersistenceContexts persistenceContexts;
 
-    LockedInterceptor(LockedMethods methods, ObjectProvider<RaftLockClient> client) {
+    LockedInterceptor(
+            LockedMethods methods,
+            ObjectProvider<RaftLockClient> client,
+            boolean freshPersistenceContext) {
         this.methods = methods;
         this.client = client;
+        this.persistenceContexts =
+                HAS_JPA ? new PersistenceContexts(freshPersistenceContext) : null;
     }
 
-    /** Ends a hold when a {@code try} block ends. */
-    private interface Release extends AutoCloseable {
+    static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, LockedInterceptor.class.getClassLoader());
+    }
+
+    /** Cleans up when a {@code try} block ends. */
+    interface Scope extends AutoCloseable {
         @Override
         void close();
     }
 
-    @Override
-    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+    LockedMethod methodOf(MethodInvocation invocation) {
         Object target = Objects.requireNonNull(invocation.getThis());
-        LockedMethod method =
-                Objects.requireNonNull(methods.find(invocation.getMethod(), target.getClass()));
-        LockRequest request = method.request(client.getObject(), target, invocation.getArguments());
-        return switch (method.result()) {
-            case VALUE -> run(request, invocation);
-            case FUTURE -> runAsync(request, invocation);
-        };
+        return Objects.requireNonNull(methods.find(invocation.getMethod(), target.getClass()));
+    }
+
+    /** Returns whether the method is locked, and its lock is free again once it has ended. */
+    boolean canRetake(MethodInvocation invocation) {
+        Object target = Objects.requireNonNull(invocation.getThis());
+        LockedMethod method = methods.find(invocation.getMethod(), target.getClass());
+        return method != null && !method.hasMinHold();
+    }
+
+    LockRequest requestOf(MethodInvocation invocation) {
+        Object target = Objects.requireNonNull(invocation.getThis());
+        return methodOf(invocation).request(client.getObject(), target, invocation.getArguments());
+    }
+
+    @Override
+    @SuppressWarnings("try") // the resource is there to be closed
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        LockedMethod method = methodOf(invocation);
+        LockRequest request = requestOf(invocation);
+        // Inside the same lock, the caller has to see what the method changes.
+        try (Scope context =
+                persistenceContexts == null || Hold.isBlockedByThisThread(request)
+                        ? () -> {}
+                        : persistenceContexts.enter(invocation)) {
+            Hold hold = Reentrancy.acquire(method, request);
+            if (hold == null) {
+                return method.result() == ResultKind.FUTURE
+                        ? CompletableFuture.completedFuture(null)
+                        : null;
+            }
+            return switch (method.result()) {
+                case VALUE -> run(hold, invocation, invocation::proceed);
+                case STREAM -> run(hold, invocation, () -> Streams.buffer(invocation.proceed()));
+                case FUTURE -> runAsync(hold, invocation);
+            };
+        }
     }
 
     @SuppressWarnings("try") // the resource is there to be closed
-    private static @Nullable Object run(LockRequest request, MethodInvocation invocation)
-            throws Throwable {
-        HeldLock lock = request.acquireForThread();
-        if (lock == null) {
-            return null;
-        }
-        try (Release end = () -> release(lock, invocation)) {
-            return LockedToken.during(invocation::proceed, lock);
-        }
-    }
-
-    private static void release(HeldLock lock, MethodInvocation invocation) {
-        Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
-        if (!HAS_TRANSACTIONS
-                || !ReleaseAfterTransaction.register(lock, invocation.getMethod(), target)) {
-            lock.release();
-        }
-    }
-
-    @SuppressWarnings("try") // the resource is there to be closed
-    private static Object runAsync(LockRequest request, MethodInvocation invocation)
-            throws Throwable {
-        HeldLock grant = request.acquireGrant();
-        if (grant == null) {
-            return CompletableFuture.completedFuture(null);
+    private static @Nullable Object run(
+            Hold hold, MethodInvocation invocation, LockedToken.Body body) throws Throwable {
+        Object result;
+        try {
+            result = call(hold, invocation, body);
+        } catch (Throwable thrown) {
+            try (Scope end = hold::release) {
+                throw thrown;
+            }
         }
         try {
-            Object task = LockedToken.during(invocation::proceed, grant);
-            return releaseAfter(
+            hold.release();
+        } catch (LockLostException lost) {
+            LateLoss.report(lost, invocation);
+        }
+        return result;
+    }
+
+    private static @Nullable Object call(
+            Hold hold, MethodInvocation invocation, LockedToken.Body body) throws Throwable {
+        NestedAsyncCalls.requireNotRefused(invocation);
+        if (HAS_TRANSACTIONS) {
+            ReleaseAfterTransaction.registerIfJoined(hold, invocation);
+        }
+        return hold.run(body);
+    }
+
+    @SuppressWarnings("try") // the resource is there to be closed
+    private static Object runAsync(Hold hold, MethodInvocation invocation) throws Throwable {
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        hold.continuesWith(work);
+        try {
+            Object returned = call(hold, invocation, invocation::proceed);
+            CompletionStage<?> task =
                     (CompletionStage<?>)
-                            Objects.requireNonNull(task, "the method has returned no future"),
-                    grant);
+                            Objects.requireNonNull(returned, "the method has returned no future");
+            NestedAsyncCalls.requireIndependent(task, hold);
+            return releaseAfter(task, hold, work);
         } catch (Throwable thrown) {
             // Throwable: whatever ends the method, the lock has to be released.
-            try (Release end = grant::release) {
+            work.complete(null);
+            try (Scope end = hold::release) {
                 throw thrown;
             }
         }
     }
 
-    private static CompletableFuture<Object> releaseAfter(CompletionStage<?> task, HeldLock grant) {
+    private static CompletableFuture<Object> releaseAfter(
+            CompletionStage<?> task, Hold hold, CompletableFuture<Void> work) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         task.whenComplete(
-                (value, failure) ->
-                        grant.releaseAsync()
-                                .whenComplete(
-                                        (released, lost) -> {
-                                            if (failure != null) {
-                                                result.completeExceptionally(failure);
-                                            } else if (lost != null) {
-                                                result.completeExceptionally(lost);
-                                            } else {
-                                                result.complete(value);
-                                            }
-                                        }));
+                (value, failure) -> {
+                    CompletableFuture<Void> release = hold.releaseAsync();
+                    work.complete(null);
+                    release.whenComplete(
+                            (released, lost) -> {
+                                if (failure != null) {
+                                    result.completeExceptionally(failure);
+                                } else if (lost != null) {
+                                    result.completeExceptionally(lost);
+                                } else {
+                                    result.complete(value);
+                                }
+                            });
+                });
         return result;
     }
 }

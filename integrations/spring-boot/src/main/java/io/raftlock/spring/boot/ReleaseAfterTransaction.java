@@ -2,15 +2,16 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.LockLostException;
 
-import org.jspecify.annotations.Nullable;
+import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
-import java.lang.reflect.Method;
+import java.util.Objects;
 
 /**
  * Holds a lock until the transaction of the caller has ended. Released before, others would read
@@ -19,50 +20,67 @@ import java.lang.reflect.Method;
  */
 final class ReleaseAfterTransaction implements TransactionSynchronization {
     private static final TransactionAttributeSource ATTRIBUTES =
-            new AnnotationTransactionAttributeSource();
+            new AnnotationTransactionAttributeSource(/* publicMethodsOnly= */ false);
 
-    private final HeldLock lock;
+    private final Hold hold;
 
-    private ReleaseAfterTransaction(HeldLock lock) {
-        this.lock = lock;
+    private ReleaseAfterTransaction(Hold hold) {
+        this.hold = hold;
     }
 
-    /**
-     * Leaves the release to the transaction of the caller.
-     *
-     * @return false if there is none, so that the lock is to be released at once
-     */
-    static boolean register(HeldLock lock, Method method, Class<?> targetClass) {
+    /** Makes the current transaction a user of the hold, if the method is going to run in it. */
+    static void registerIfJoined(Hold hold, MethodInvocation invocation) {
+        if (joinsCurrentTransaction(invocation)) {
+            TransactionSynchronizationManager.registerSynchronization(
+                    new ReleaseAfterTransaction(hold));
+            hold.retainForTransaction();
+        }
+    }
+
+    static boolean joinsCurrentTransaction(MethodInvocation invocation) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !TransactionSynchronizationManager.isActualTransactionActive()
-                || isIndependent(ATTRIBUTES.getTransactionAttribute(method, targetClass))) {
+                || !TransactionSynchronizationManager.isActualTransactionActive()) {
             return false;
         }
-        TransactionSynchronizationManager.registerSynchronization(
-                new ReleaseAfterTransaction(lock));
-        return true;
+        Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
+        TransactionAttribute attribute =
+                ATTRIBUTES.getTransactionAttribute(invocation.getMethod(), target);
+        if (attribute == null) {
+            return true;
+        }
+        return switch (attribute.getPropagationBehavior()) {
+            case TransactionDefinition.PROPAGATION_NOT_SUPPORTED -> false;
+            // The method's own transaction has begun already if its advice comes first.
+            case TransactionDefinition.PROPAGATION_REQUIRES_NEW ->
+                    ClassUtils.getQualifiedMethodName(invocation.getMethod(), target)
+                            .equals(TransactionSynchronizationManager.getCurrentTransactionName());
+            default -> true;
+        };
     }
 
-    /** Returns whether the method does not run in the transaction of its caller. */
-    private static boolean isIndependent(@Nullable TransactionAttribute attribute) {
-        return attribute != null
-                && (attribute.getPropagationBehavior()
-                                == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                        || attribute.getPropagationBehavior()
-                                == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    /** Throws if a lock that the current transaction holds was lost. */
+    static void requireAllHeld() {
+        if (!Hold.retained().isEmpty()
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
+            for (var each : TransactionSynchronizationManager.getSynchronizations()) {
+                if (each instanceof ReleaseAfterTransaction release) {
+                    release.hold.requireHeld();
+                }
+            }
+        }
     }
 
-    /** Rolls back if the lock was lost. */
+    /** Rolls back if the lock was lost, also with a transaction manager that is not a bean. */
     @Override
     public void beforeCommit(boolean readOnly) {
-        lock.requireHeld();
+        hold.requireHeld();
     }
 
     /** After a rollback, it does not matter whether the lock was lost. */
     @Override
     public void afterCompletion(int status) {
         try {
-            lock.release();
+            hold.releaseForTransaction();
         } catch (LockLostException lost) {
             if (status != STATUS_ROLLED_BACK) {
                 throw lost;

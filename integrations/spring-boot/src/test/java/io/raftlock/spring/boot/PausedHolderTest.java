@@ -126,7 +126,7 @@ class PausedHolderTest {
         jdbc.resumed.release();
         assertThat(second).succeedsWithin(BOUND);
 
-        assertThat(jdbc.queryForObject("SELECT paid FROM orders", Long.class)).isEqualTo(157);
+        assertThat(jdbc.queryForObject("SELECT paid FROM orders", Long.class)).isEqualTo(107);
     }
 
     @Test

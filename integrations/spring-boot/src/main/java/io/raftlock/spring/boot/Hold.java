@@ -1,0 +1,154 @@
+package io.raftlock.spring.boot;
+
+import io.raftlock.client.FencingToken;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An acquired lock with all that need it: the method, its future and its caller's transaction. The
+ * last of them releases it. Only the future may do so on another thread.
+ */
+final class Hold {
+    /** The holds of the methods that run on this thread, innermost last. */
+    private static final ThreadLocal<@Nullable List<Hold>> RUNNING = new ThreadLocal<>();
+
+    /** The holds that last until a transaction of this thread ends. */
+    private static final ThreadLocal<@Nullable List<Hold>> RETAINED = new ThreadLocal<>();
+
+    private final LockRequest request;
+    private final HeldLock lock;
+    private final boolean isGrant;
+    private final AtomicInteger users = new AtomicInteger(1);
+    private final List<NestedAsyncCalls.Result<?>> queuedBehind = new ArrayList<>();
+    private @Nullable FencingToken token;
+    private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
+
+    Hold(LockRequest request, HeldLock lock, boolean isGrant) {
+        this.request = request;
+        this.lock = lock;
+        this.isGrant = isGrant;
+    }
+
+    static List<Hold> running() {
+        return list(RUNNING);
+    }
+
+    static List<Hold> retained() {
+        return list(RETAINED);
+    }
+
+    /** Returns the first of the holds that excludes the request. */
+    static @Nullable Hold blocking(LockRequest request, List<Hold> holds) {
+        return holds.stream().filter(h -> request.isBlockedBy(h.request)).findFirst().orElse(null);
+    }
+
+    /** Returns whether a method or a transaction of this thread excludes the request. */
+    static boolean isBlockedByThisThread(LockRequest request) {
+        return blocking(request, running()) != null || blocking(request, retained()) != null;
+    }
+
+    private static List<Hold> list(ThreadLocal<@Nullable List<Hold>> holds) {
+        List<Hold> found = holds.get();
+        return found == null ? List.of() : found;
+    }
+
+    private void addTo(ThreadLocal<@Nullable List<Hold>> holds) {
+        List<Hold> all = new ArrayList<>(list(holds));
+        all.add(this);
+        holds.set(all);
+    }
+
+    private void removeFrom(ThreadLocal<@Nullable List<Hold>> holds) {
+        List<Hold> rest = new ArrayList<>(list(holds));
+        rest.remove(rest.lastIndexOf(this));
+        if (rest.isEmpty()) {
+            holds.remove();
+        } else {
+            holds.set(rest);
+        }
+    }
+
+    LockRequest request() {
+        return request;
+    }
+
+    /** Returns whether no thread owns the lock, so that it cannot be acquired again. */
+    boolean isGrant() {
+        return isGrant;
+    }
+
+    /** Returns the work that the last method has left running. */
+    CompletableFuture<?> work() {
+        return work;
+    }
+
+    /** Returns the results of the calls that this thread has started and that wait for the lock. */
+    List<NestedAsyncCalls.Result<?>> queuedBehind() {
+        return queuedBehind;
+    }
+
+    void continuesWith(CompletableFuture<?> work) {
+        this.work = work;
+    }
+
+    @Nullable Object run(LockedToken.Body body) throws Throwable {
+        requireHeld();
+        addTo(RUNNING);
+        try {
+            return LockedToken.during(body, lock);
+        } finally {
+            removeFrom(RUNNING);
+        }
+    }
+
+    /** Throws if the lock was lost, even if the thread has acquired it again since. */
+    void requireHeld() {
+        FencingToken current = lock.token();
+        if (token == null) {
+            token = current;
+        } else if (!token.equals(current)) {
+            throw new IllegalMonitorStateException(
+                    "the lock \"%s\" was lost and acquired again; repeat the whole transaction"
+                            .formatted(lock.name()));
+        }
+    }
+
+    /** Adds a user, which has to release the hold. */
+    Hold share() {
+        users.incrementAndGet();
+        return this;
+    }
+
+    void retainForTransaction() {
+        share().addTo(RETAINED);
+    }
+
+    void releaseForTransaction() {
+        removeFrom(RETAINED);
+        release();
+    }
+
+    void release() {
+        if (users.decrementAndGet() == 0) {
+            lock.release();
+        }
+    }
+
+    /** The result fails if the lock was lost, also if it still has other users. */
+    CompletableFuture<Void> releaseAsync() {
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        try {
+            // First: afterwards another user may have released the lock.
+            requireHeld();
+            checked.complete(null);
+        } catch (RuntimeException lost) {
+            checked.completeExceptionally(lost);
+        }
+        return users.decrementAndGet() == 0 ? lock.releaseAsync() : checked;
+    }
+}
