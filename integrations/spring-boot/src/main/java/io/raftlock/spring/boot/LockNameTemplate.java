@@ -175,6 +175,16 @@ final class LockNameTemplate {
      * @throws IllegalArgumentException if a part of it is null, or cannot name a lock
      */
     String resolve(Object target, @Nullable Object[] arguments) {
+        try {
+            return evaluate(target, arguments);
+        } catch (InvalidLockedException refused) {
+            // After startup, no failure analyzer adds the remedy.
+            throw new IllegalArgumentException(
+                    refused.getMessage() + ". " + refused.action(), refused);
+        }
+    }
+
+    private String evaluate(Object target, @Nullable Object[] arguments) {
         MethodBasedEvaluationContext context =
                 new MethodBasedEvaluationContext(target, method, arguments, NAMES);
         context.setBeanResolver(beans);

@@ -79,9 +79,9 @@ final class LockRequest {
     }
 
     private @Nullable HeldLock acquirePermitForThread() {
-        if (method.maxWait() == null && ThreadHeldPermit.count(name()) >= kind.permits()) {
+        if (!method.skipIfTaken() && ThreadHeldPermit.count(name()) >= kind.permits()) {
             throw new IllegalStateException(
-                    ("the call would wait forever, because its own thread holds all permits of"
+                    ("the call would wait for its own thread, which holds all permits of"
                                     + " \"%s\"; make it after the outer method or transaction has"
                                     + " ended")
                             .formatted(name()));

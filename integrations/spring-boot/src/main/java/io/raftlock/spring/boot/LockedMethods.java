@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -74,7 +75,7 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
         LockedMethod found =
                 LockedMethod.parse(
                         annotated,
-                        specific.getReturnType(),
+                        GenericTypeResolver.resolveReturnType(specific, targetClass),
                         locked.synthesize(),
                         beanFactory,
                         properties);

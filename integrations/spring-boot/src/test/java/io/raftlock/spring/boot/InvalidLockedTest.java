@@ -2,6 +2,7 @@ package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -125,6 +126,15 @@ class InvalidLockedTest {
         }
     }
 
+    static class Generic<T> {
+        @Locked("orders")
+        T run(T result) {
+            return result;
+        }
+    }
+
+    static class InheritedFuture extends Generic<Future<String>> {}
+
     static class SkippedResult {
         @Locked(name = "orders", skipIfTaken = true)
         String run() {
@@ -150,6 +160,17 @@ class InvalidLockedTest {
                 Arguments.of(PlainFuture.class, "would release the lock too early"),
                 Arguments.of(Reactive.class, "would release the lock too early"),
                 Arguments.of(SkippedResult.class, "the method has a result"));
+    }
+
+    @Test
+    void anInheritedMethodHasTheReturnTypeOfItsBean() {
+        runner.withBean(InheritedFuture.class)
+                .run(
+                        context ->
+                                assertThat(context)
+                                        .getFailure()
+                                        .rootCause()
+                                        .hasMessageContaining("too early"));
     }
 
     @ParameterizedTest

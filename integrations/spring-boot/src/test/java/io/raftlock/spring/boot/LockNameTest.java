@@ -117,6 +117,13 @@ class LockNameTest {
     }
 
     @Test
+    void aRefusedCallNamesTheRemedy() {
+        assertThatThrownBy(() -> resolve("#{#id}", new Object()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("implement toString");
+    }
+
+    @Test
     void anOptionalIsRefusedIfItsValueWouldBe() {
         assertThatThrownBy(() -> resolve("#{'orders/' + #id}", Optional.of(new Closed())))
                 .hasMessageContaining("has no toString");
