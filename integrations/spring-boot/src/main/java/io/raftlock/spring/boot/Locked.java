@@ -15,8 +15,7 @@ import java.lang.annotation.Target;
  * @Locked(name = "orders/#{#id}", maxWait = "2s")
  * @Transactional
  * public void pay(long id, BigDecimal amount) {
- *     FencingToken token = LockedToken.current();
- *     jdbc.execute((Connection connection) -> orders.raiseFence(connection, token, id));
+ *     LockedGuards.raiseFence(jdbc, orders, id);
  *     // ... read and write the order ...
  * }
  * }</pre>
@@ -25,8 +24,9 @@ import java.lang.annotation.Target;
  * before the first read protects the row from a holder that has lost the lock and does not know it
  * yet.
  *
- * <p>The lock is taken before a transaction of the method begins, and released after its commit. If
- * the caller has a transaction that the method joins, the lock is held until that has ended.
+ * <p>The lock is taken before a transaction of the method begins, and released after its commit. A
+ * transaction does not commit once the client knows that the lock is lost. If the caller has a
+ * transaction that the method joins, the lock is held until that has ended.
  *
  * <p>The thread owns the lock, as with {@link io.raftlock.client.DistributedLock#lock}: it may call
  * other methods with the same lock. If the lock was lost before the method had ended, the call
@@ -34,8 +34,9 @@ import java.lang.annotation.Target;
  *
  * <p>A method that returns a {@link java.util.concurrent.CompletableFuture} holds the lock until
  * that completes. The call waits for the lock all the same. No thread owns the lock then, so the
- * method must not call others with the same lock. Reactive types are refused: use {@link
- * io.raftlock.client.DistributedLock#runAsync} for them.
+ * method must not call others with the same lock. A returned {@code Stream} is read to its end
+ * before the lock is released. Other types whose work goes on after the method has returned, such
+ * as {@code Callable}, {@code DeferredResult} and reactive types, are refused at startup.
  *
  * <p>This works for calls through Spring's proxy. Calls from within the same object take no lock,
  * as with {@code @Transactional}.

@@ -3,7 +3,6 @@ package io.raftlock.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.FencingToken;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
 import io.raftlock.client.guard.ColumnGuard;
@@ -27,7 +26,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -65,8 +63,7 @@ class PausedHolderTest {
         @Locked(name = "orders/#{#id}", maxWait = "2s", maxHold = "30s")
         @Transactional
         public void pay(long id, BigDecimal amount) {
-            FencingToken token = LockedToken.current();
-            jdbc.execute((Connection connection) -> orders.raiseFence(connection, token, id));
+            LockedGuards.raiseFence(jdbc, orders, id);
             BigDecimal paid =
                     jdbc.queryForObject(
                             "SELECT paid FROM orders WHERE id = ?", BigDecimal.class, id);
