@@ -1,15 +1,12 @@
 package com.example.accounts;
 
-import io.raftlock.client.FencingToken;
 import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.spring.boot.Locked;
-import io.raftlock.spring.boot.LockedToken;
+import io.raftlock.spring.boot.LockedGuards;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
-
-import java.sql.Connection;
 
 /** The balances, each of which one instance changes at a time. */
 @Service
@@ -38,14 +35,13 @@ public class Accounts {
     @Locked("accounts/#{#id}")
     @Transactional
     public long deposit(long id, long amount) {
-        FencingToken token = LockedToken.current();
         jdbc.update(
                 "INSERT INTO account SELECT ?, 0, 0 WHERE NOT EXISTS"
                         + " (SELECT 1 FROM account WHERE id = ?)",
                 id,
                 id);
         // Before the read. This refuses a stale token, and locks the row until the commit.
-        jdbc.execute((Connection connection) -> GUARD.raiseFence(connection, token, id));
+        LockedGuards.raiseFence(jdbc, GUARD, id);
         long balance = balance(id) + amount;
         jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
         return balance;

@@ -33,7 +33,7 @@ import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
 
 /** The locked method of docs/spring-boot.md, with a holder that loses its lock after its read. */
-@SpringBootTest(properties = "spring.datasource.url=jdbc:h2:mem:orders;LOCK_TIMEOUT=120000")
+@SpringBootTest
 class PausedHolderTest {
     private static final Duration BOUND = Duration.ofMinutes(1);
     private static final TestCluster CLUSTER = new TestCluster();
@@ -49,6 +49,7 @@ class PausedHolderTest {
     static void findCluster(DynamicPropertyRegistry properties) {
         properties.add("raft-lock.endpoints", CLUSTER::endpoints);
         properties.add("raft-lock.session-ttl", () -> "4s");
+        TestDatabase.addTo(properties);
     }
 
     static class Payments {
@@ -117,12 +118,13 @@ class PausedHolderTest {
         Await.until(
                 "the second holder has read, or waits for the row",
                 BOUND,
-                () -> jdbc.resumed.getQueueLength() == 2 || isAnyoneBlocked());
+                () -> jdbc.resumed.getQueueLength() == 2 || TestDatabase.isAnyoneBlocked(jdbc));
         jdbc.resumed.release();
         assertThat(first).failsWithin(BOUND);
         jdbc.resumed.release();
         assertThat(second).succeedsWithin(BOUND);
 
+        // The first payment was rolled back.
         assertThat(jdbc.queryForObject("SELECT paid FROM orders", Long.class)).isEqualTo(107);
     }
 
@@ -153,10 +155,5 @@ class PausedHolderTest {
         Await.until("the session is lost", BOUND, () -> client.sessionState() == SessionState.LOST);
         CLUSTER.restart();
         Await.until("the lock is free", BOUND, () -> client.describe("orders/1").isEmpty());
-    }
-
-    private boolean isAnyoneBlocked() {
-        return jdbc.queryForObject(
-                "SELECT COUNT(blocker_id) > 0 FROM information_schema.sessions", Boolean.class);
     }
 }

@@ -1,0 +1,377 @@
+package io.raftlock.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
+
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.guard.ColumnGuard;
+import io.raftlock.client.guard.StaleTokenException;
+import io.raftlock.testkit.host.Await;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.PersistenceContext;
+import jakarta.persistence.PostLoad;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.retry.annotation.EnableRetry;
+import org.springframework.retry.annotation.Retryable;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.web.servlet.MockMvc;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.WebApplicationContext;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+
+import javax.sql.DataSource;
+
+/** The methods of docs/spring-transactions.md, in a web application with JPA. */
+@SpringBootTest(
+        properties = {
+            "spring.autoconfigure.exclude=",
+            "spring.jpa.hibernate.ddl-auto=none",
+            "spring.datasource.hikari.maximum-pool-size=4",
+            "raft-lock.locked.max-wait=2m",
+            "raft-lock.locked.fresh-persistence-context=true"
+        })
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(180)
+class TransactionRecipesTest {
+    private static final Duration BOUND = Duration.ofMinutes(2);
+    private static final Path PAGE = Path.of("../../docs/spring-transactions.md");
+    private static final Path THIS_FILE =
+            Path.of(
+                    "../spring-boot/src/test/java/io/raftlock/spring/boot/TransactionRecipesTest.java");
+
+    /** Runs once, after the next read of a balance. */
+    private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
+
+    private final ExecutorService threads = Executors.newFixedThreadPool(8);
+    private final CompletableFuture<Void> paused = new CompletableFuture<>();
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+
+    @Autowired private Bank bank;
+    @Autowired private JdbcTemplate jdbc;
+    @Autowired private WebApplicationContext context;
+
+    @DynamicPropertySource
+    static void connect(DynamicPropertyRegistry properties) {
+        properties.add("raft-lock.endpoints", TestNode::endpoint);
+        TestDatabase.addTo(properties);
+    }
+
+    @Entity(name = "Account")
+    static class Account {
+        @Id long id;
+        private long balance;
+
+        long getBalance() {
+            return balance;
+        }
+
+        void setBalance(long balance) {
+            this.balance = balance;
+        }
+
+        @PostLoad
+        void loaded() {
+            afterRead();
+        }
+    }
+
+    static class Bank {
+        @PersistenceContext private EntityManager entities;
+        @Autowired private JdbcTemplate jdbc;
+
+        private final ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
+
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public void deposit(long id, long amount) {
+            LockedGuards.raiseFence(jdbc, accounts, id);
+            Account account = entities.find(Account.class, id);
+            account.setBalance(account.getBalance() + amount);
+        }
+
+        @Async
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public CompletableFuture<Long> depositLater(long id, long amount) {
+            LockedGuards.raiseFence(jdbc, accounts, id);
+            long balance =
+                    jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
+            jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance + amount, id);
+            return CompletableFuture.completedFuture(balance + amount);
+        }
+
+        @Retryable(
+                retryFor = {
+                    LockNotAcquiredException.class,
+                    LockLostException.class,
+                    StaleTokenException.class
+                })
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public void depositWithRetries(long id, long amount) {
+            LockedGuards.raiseFence(jdbc, accounts, id);
+            long balance =
+                    jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
+            jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance + amount, id);
+        }
+
+        @Transactional(readOnly = true)
+        public Account find(long id) {
+            return entities.find(Account.class, id);
+        }
+    }
+
+    @RestController
+    static class Deposits {
+        @Autowired private Bank bank;
+
+        @PostMapping("/deposits")
+        void deposit() {
+            Account before = bank.find(1);
+            bank.deposit(1, 1);
+            assertThat(bank.find(1)).as("from the request's own context").isSameAs(before);
+        }
+    }
+
+    static class Plain {
+        @Locked("plain")
+        public void run() {}
+    }
+
+    @Configuration
+    @EnableAutoConfiguration
+    @EnableAsync
+    @EnableRetry
+    @Import({Bank.class, Deposits.class})
+    static class Application {
+        @Bean
+        JdbcTemplate jdbc(DataSource dataSource) {
+            return new JdbcTemplate(dataSource) {
+                @Override
+                public <T> T queryForObject(String sql, Class<T> type, Object... parameters) {
+                    T result = super.queryForObject(sql, type, parameters);
+                    afterRead();
+                    return result;
+                }
+            };
+        }
+    }
+
+    enum Recipe {
+        JPA,
+        ASYNC,
+        RETRY
+    }
+
+    private static void afterRead() {
+        Runnable action = AFTER_READ.getAndSet(null);
+        if (action != null) {
+            action.run();
+        }
+    }
+
+    @BeforeEach
+    void openAccount() {
+        jdbc.execute("DROP TABLE IF EXISTS account");
+        jdbc.execute("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT, fence BIGINT)");
+        jdbc.execute("INSERT INTO account VALUES (1, 100, 0)");
+    }
+
+    @AfterEach
+    void stopThreads() {
+        resumed.complete(null);
+        threads.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHolderThatIsPausedBetweenItsReadAndItsWriteLosesNoUpdate(Recipe recipe) {
+        AFTER_READ.set(this::pausePastTheLease);
+
+        CompletableFuture<?> first = overtake(recipe);
+
+        if (recipe == Recipe.RETRY) {
+            assertThat(first).succeedsWithin(BOUND);
+            assertThat(balance()).isEqualTo(157);
+        } else {
+            assertLost(first);
+            assertThat(balance()).isEqualTo(107);
+        }
+    }
+
+    /** Only the fence helps here: the holder has passed its last check. */
+    @ParameterizedTest
+    @EnumSource
+    void aHolderThatIsPausedJustBeforeItsCommitLosesNoUpdate(Recipe recipe) {
+        TransactionExecutionListener pause =
+                new TransactionExecutionListener() {
+                    @Override
+                    public void beforeCommit(TransactionExecution transaction) {
+                        if (!paused.isDone()) {
+                            pausePastTheLease();
+                        }
+                    }
+                };
+        var manager = context.getBean(ConfigurableTransactionManager.class);
+        var usual = List.copyOf(manager.getTransactionExecutionListeners());
+        manager.setTransactionExecutionListeners(new ArrayList<>(usual));
+        manager.addListener(pause);
+        try {
+            assertLost(overtake(recipe));
+        } finally {
+            manager.setTransactionExecutionListeners(usual);
+        }
+
+        assertThat(balance()).isEqualTo(157);
+    }
+
+    /** There are more requests than connections, and each has read the entity before its lock. */
+    @Test
+    void noUpdateIsLostWithOpenInView() throws Exception {
+        MockMvc web = MockMvcBuilders.webAppContextSetup(context).build();
+        Callable<Object> request = () -> web.perform(post("/deposits")).andExpect(status().isOk());
+
+        for (Future<Object> each : threads.invokeAll(Collections.nCopies(40, request))) {
+            each.get();
+        }
+
+        assertThat(balance()).isEqualTo(140);
+    }
+
+    @Test
+    void aSharedPersistenceContextIsWarnedOfOnce(CapturedOutput output) {
+        EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+        try (EntityManager view = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(RaftLockAutoConfiguration.class))
+                    .withPropertyValues(TestNode.property())
+                    .withBean(Plain.class)
+                    .run(
+                            other -> {
+                                other.getBean(Plain.class).run();
+                                other.getBean(Plain.class).run();
+                            });
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
+
+        assertThat(output.getOut())
+                .containsOnlyOnce("set raft-lock.locked.fresh-persistence-context=true");
+    }
+
+    @Test
+    void aCallersTransactionIsWarnedOfOnlyIfItHasReadEntities(CapturedOutput output) {
+        TransactionTemplate caller = context.getBean(TransactionTemplate.class);
+        String warning = "joins a transaction that has read JPA entities";
+
+        caller.executeWithoutResult(transaction -> bank.deposit(1, 1));
+        assertThat(output.getOut()).doesNotContain(warning);
+
+        caller.executeWithoutResult(transaction -> bank.deposit(bank.find(1).id, 1));
+        assertThat(output.getOut()).contains(warning);
+    }
+
+    @Test
+    void thePageShowsTheseMethods() throws IOException {
+        String source = Files.readString(THIS_FILE);
+
+        assertThat(
+                        Pattern.compile("(?s)```java(.*?)```")
+                                .matcher(Files.readString(PAGE))
+                                .results()
+                                .map(block -> block.group(1)))
+                .hasSize(Recipe.values().length)
+                .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block));
+    }
+
+    private void pausePastTheLease() {
+        Lease.current().expire();
+        paused.complete(null);
+        resumed.join();
+    }
+
+    /** Deposits 50, and 7 while that call is paused. Returns the first call. */
+    private CompletableFuture<?> overtake(Recipe recipe) {
+        CompletableFuture<?> first = deposit(recipe, 50);
+        assertThat(paused).succeedsWithin(BOUND);
+        CompletableFuture<?> second = deposit(recipe, 7);
+        Await.until(
+                "the second holder has ended, or waits for the row",
+                BOUND,
+                () -> second.isDone() || TestDatabase.isAnyoneBlocked(jdbc));
+        resumed.complete(null);
+        assertThat(second).succeedsWithin(BOUND);
+        return first;
+    }
+
+    private CompletableFuture<?> deposit(Recipe recipe, long amount) {
+        return switch (recipe) {
+            case JPA -> CompletableFuture.runAsync(() -> bank.deposit(1, amount), threads);
+            case ASYNC -> bank.depositLater(1, amount);
+            case RETRY ->
+                    CompletableFuture.runAsync(() -> bank.depositWithRetries(1, amount), threads);
+        };
+    }
+
+    private static void assertLost(CompletableFuture<?> call) {
+        assertThatThrownBy(call::get)
+                .extracting(NestedExceptionUtils::getMostSpecificCause)
+                .isInstanceOf(LockLostException.class);
+    }
+
+    private long balance() {
+        return jdbc.queryForObject("SELECT balance FROM account", Long.class);
+    }
+}
