@@ -8,6 +8,7 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.StaleTokenException;
+import io.raftlock.client.guard.TableGuard;
 import io.raftlock.testkit.host.Await;
 
 import jakarta.persistence.Entity;
@@ -58,6 +59,7 @@ import org.springframework.web.context.WebApplicationContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,7 +74,9 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
-/** The methods of docs/spring-transactions.md, in a web application with JPA. */
+/**
+ * The methods of docs/spring-transactions.md and the other guards, in a web application with JPA.
+ */
 @SpringBootTest(
         properties = {
             "spring.autoconfigure.exclude=",
@@ -166,6 +170,23 @@ class TransactionRecipesTest {
             jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance + amount, id);
         }
 
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public void depositWithTableGuard(long id, long amount) {
+            LockedGuards.check(jdbc, new TableGuard());
+            jdbc.update("UPDATE account SET balance = ? WHERE id = ?", read(id) + amount, id);
+        }
+
+        @Locked("accounts/#{#id}")
+        public void depositWithoutTransaction(long id, long amount) {
+            LockedGuards.raiseFence(jdbc, accounts, id);
+            LockedGuards.update(jdbc, accounts, id, "balance = ?", read(id) + amount);
+        }
+
+        private long read(long id) {
+            return jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
+        }
+
         @Transactional(readOnly = true)
         public Account find(long id) {
             return entities.find(Account.class, id);
@@ -211,7 +232,9 @@ class TransactionRecipesTest {
     enum Recipe {
         JPA,
         ASYNC,
-        RETRY
+        RETRY,
+        TABLE_GUARD,
+        NO_TRANSACTION
     }
 
     private static void afterRead() {
@@ -226,6 +249,11 @@ class TransactionRecipesTest {
         jdbc.execute("DROP TABLE IF EXISTS account");
         jdbc.execute("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT, fence BIGINT)");
         jdbc.execute("INSERT INTO account VALUES (1, 100, 0)");
+        jdbc.execute(
+                (Connection connection) -> {
+                    new TableGuard().createTable(connection);
+                    return true;
+                });
     }
 
     @AfterEach
@@ -252,7 +280,7 @@ class TransactionRecipesTest {
 
     /** Only the fence helps here: the holder has passed its last check. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_TRANSACTION")
     void aHolderThatIsPausedJustBeforeItsCommitLosesNoUpdate(Recipe recipe) {
         TransactionExecutionListener pause =
                 new TransactionExecutionListener() {
@@ -332,7 +360,7 @@ class TransactionRecipesTest {
                                 .matcher(Files.readString(PAGE))
                                 .results()
                                 .map(block -> block.group(1)))
-                .hasSize(Recipe.values().length)
+                .hasSize(3)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block));
     }
 
@@ -360,6 +388,12 @@ class TransactionRecipesTest {
         return switch (recipe) {
             case JPA -> CompletableFuture.runAsync(() -> bank.deposit(1, amount), threads);
             case ASYNC -> bank.depositLater(1, amount);
+            case TABLE_GUARD ->
+                    CompletableFuture.runAsync(
+                            () -> bank.depositWithTableGuard(1, amount), threads);
+            case NO_TRANSACTION ->
+                    CompletableFuture.runAsync(
+                            () -> bank.depositWithoutTransaction(1, amount), threads);
             case RETRY ->
                     CompletableFuture.runAsync(() -> bank.depositWithRetries(1, amount), threads);
         };
