@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -19,13 +20,13 @@ final class HoldsByOwner {
                 return byOwner == 0 ? Long.compare(one.number(), other.number()) : byOwner;
             };
 
-    private final TreeSet<Claim> holds;
+    private final Set<Claim> holds;
     private @Nullable TreeSet<Claim> index;
 
     /**
      * @param holds of the session, which reports each change after it has made it
      */
-    HoldsByOwner(TreeSet<Claim> holds) {
+    HoldsByOwner(Set<Claim> holds) {
         this.holds = holds;
     }
 
