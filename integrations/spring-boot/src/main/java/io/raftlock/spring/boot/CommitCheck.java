@@ -23,6 +23,9 @@ final class CommitCheck implements TransactionExecutionListener {
         if (transaction.isNewTransaction()) {
             Hold.running().forEach(Hold::requireHeld);
             ReleaseAfterTransaction.requireAllHeld();
+            if (!transaction.isReadOnly()) {
+                Hold.running().forEach(Hold::committing);
+            }
         }
     }
 

@@ -26,6 +26,7 @@ final class Hold {
     private final AtomicInteger users = new AtomicInteger(1);
     private final List<NestedAsyncCalls.Result<?>> queuedBehind = new ArrayList<>();
     private @Nullable FencingToken token;
+    private boolean hasCommitted;
     private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
 
     Hold(LockRequest request, HeldLock lock, boolean isGrant) {
@@ -116,6 +117,15 @@ final class Hold {
                     "the lock \"%s\" was lost and acquired again; repeat the whole transaction"
                             .formatted(lock.name()));
         }
+    }
+
+    /** Notes that a transaction which may have written commits under this hold. */
+    void committing() {
+        hasCommitted = true;
+    }
+
+    boolean hasCommitted() {
+        return hasCommitted;
     }
 
     /** Adds a user, which has to release the hold. */

@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.LockLostException;
+import io.raftlock.client.guard.StaleTokenException;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -8,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 
 /**
- * Carries a loss that is noticed after the method has succeeded past the retry advice. The method's
- * transaction has committed by then, and another attempt would apply it twice.
+ * Carries a failure of a lock past the retry advice if the method has succeeded, or has committed a
+ * transaction. Another attempt would apply its changes twice.
  */
 final class LateLoss implements MethodInterceptor {
     private static final String REPORT = LateLoss.class.getName();
@@ -25,8 +26,15 @@ final class LateLoss implements MethodInterceptor {
         return result;
     }
 
-    /** Throws the loss, now or once the call has left the retry advice. */
-    static void report(LockLostException loss, MethodInvocation invocation) {
+    /** Returns whether a lock has failed, and not the application's own work. */
+    static boolean isOfLock(RuntimeException failure) {
+        return failure instanceof LockLostException
+                || failure instanceof StaleTokenException
+                || failure instanceof LockNotAcquiredException;
+    }
+
+    /** Throws the failure, now or once the call has left the retry advice. */
+    static void report(RuntimeException loss, MethodInvocation invocation) {
         if (invocation instanceof ProxyMethodInvocation proxied
                 && proxied.getUserAttribute(REPORT) instanceof Report report) {
             report.loss = loss;
@@ -36,6 +44,6 @@ final class LateLoss implements MethodInterceptor {
     }
 
     private static final class Report {
-        @Nullable LockLostException loss;
+        @Nullable RuntimeException loss;
     }
 }

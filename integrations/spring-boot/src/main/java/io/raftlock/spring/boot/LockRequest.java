@@ -6,6 +6,7 @@ import io.raftlock.client.DistributedLock;
 import io.raftlock.client.DistributedSemaphore;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.SessionExpiredException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,10 @@ final class LockRequest {
     boolean isBlockedBy(LockRequest holder) {
         return (kind.isExclusive() || holder.kind.isExclusive())
                 && names.stream().anyMatch(holder.names::contains);
+    }
+
+    boolean wantsSamePermit(LockRequest other) {
+        return kind.isSemaphore() && other.kind.isSemaphore() && names.equals(other.names);
     }
 
     /**
@@ -122,7 +127,7 @@ final class LockRequest {
         long start = System.nanoTime();
         Optional<T> acquired;
         try {
-            acquired = timed.apply(maxWait);
+            acquired = acrossSessions(timed, maxWait, start);
         } catch (ClusterUnavailableException outage) {
             // Neither a single try nor a client that fails fast has waited in vain.
             boolean hasTimedOut =
@@ -141,6 +146,22 @@ final class LockRequest {
         }
         LOG.debug("skipped a call, because the lock \"{}\" is taken", name());
         return null;
+    }
+
+    /** An outage can end the session before the wait is over. The next call opens another. */
+    private static <T> Optional<T> acrossSessions(
+            Function<Duration, Optional<T>> timed, Duration maxWait, long startNanos) {
+        Duration left = maxWait;
+        while (true) {
+            try {
+                return timed.apply(left);
+            } catch (SessionExpiredException expired) {
+                left = maxWait.minusNanos(System.nanoTime() - startNanos);
+                if (left.compareTo(Duration.ZERO) <= 0) {
+                    throw expired;
+                }
+            }
+        }
     }
 
     private String name() {

@@ -78,11 +78,20 @@ final class LockedInterceptor implements MethodInterceptor {
                         ? CompletableFuture.completedFuture(null)
                         : null;
             }
-            return switch (method.result()) {
-                case VALUE -> run(hold, invocation, invocation::proceed);
-                case STREAM -> run(hold, invocation, () -> Streams.buffer(invocation.proceed()));
-                case FUTURE -> runAsync(hold, invocation);
-            };
+            try {
+                return switch (method.result()) {
+                    case VALUE -> run(hold, invocation, invocation::proceed);
+                    case STREAM ->
+                            run(hold, invocation, () -> Streams.buffer(invocation.proceed()));
+                    case FUTURE -> runAsync(hold, invocation);
+                };
+            } catch (RuntimeException failure) {
+                if (!hold.hasCommitted() || !LateLoss.isOfLock(failure)) {
+                    throw failure;
+                }
+                LateLoss.report(failure, invocation);
+                return null;
+            }
         }
     }
 

@@ -35,8 +35,21 @@ final class Reentrancy {
                 throw deadlock(request);
             }
         }
+        Hold permit = needsGrant ? null : idlePermit(request);
+        if (permit != null) {
+            return permit.share();
+        }
         HeldLock lock = needsGrant ? request.acquireGrant() : request.acquireForThread();
         return lock == null ? null : new Hold(request, lock, needsGrant);
+    }
+
+    /** Returns a permit that only a transaction of this thread still keeps, or null. */
+    private static @Nullable Hold idlePermit(LockRequest request) {
+        return Hold.retained().stream()
+                .filter(hold -> request.wantsSamePermit(hold.request()))
+                .filter(hold -> !hold.isGrant() && !Hold.running().contains(hold))
+                .findFirst()
+                .orElse(null);
     }
 
     static IllegalStateException deadlock(LockRequest request) {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.test.InMemoryCluster;
 import io.raftlock.test.TestCluster;
+import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,11 +18,13 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** How long locked methods wait, and what they report when the lock is taken or out of reach. */
 @ExtendWith(OutputCaptureExtension.class)
 class LockedWaitTest {
+    private static final Duration BOUND = Duration.ofMinutes(2);
     private static final String WARNING = "waits without a limit";
     private static final AutoConfigurations STARTER =
             AutoConfigurations.of(RaftLockAutoConfiguration.class);
@@ -103,6 +107,35 @@ class LockedWaitTest {
                                     assertThatThrownBy(context.getBean(Jobs.class)::patient)
                                             .isInstanceOf(ClusterUnavailableException.class));
         }
+    }
+
+    @Test
+    void aTimedWaitOutlastsItsSession() {
+        try (InMemoryCluster cluster = new InMemoryCluster()) {
+            runner.withPropertyValues("raft-lock.endpoints=" + cluster.endpoints())
+                    .run(
+                            context -> {
+                                RaftLockClient client = context.getBean(RaftLockClient.class);
+                                RaftLockClient other = cluster.newClient();
+                                LockGrant obstacle = other.lock("waits/job").acquire();
+                                CompletableFuture<Void> call =
+                                        CompletableFuture.runAsync(
+                                                context.getBean(Jobs.class)::patient);
+                                Await.until(
+                                        "the call waits",
+                                        BOUND,
+                                        () -> client.sessionId().isPresent() && isAwaited(other));
+
+                                cluster.endSession(client);
+                                obstacle.release();
+
+                                assertThat(call).succeedsWithin(BOUND);
+                            });
+        }
+    }
+
+    private static boolean isAwaited(RaftLockClient observer) {
+        return observer.describe("waits/job").orElseThrow().waiters() == 1;
     }
 
     private static void assertOutage(Jobs jobs) {

@@ -3,6 +3,7 @@ package io.raftlock.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.DistributedSemaphore;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
@@ -49,6 +50,17 @@ class RetryOrderTest extends LedgerTests {
         @Retryable(backoff = @Backoff(1))
         @Locked(name = "retries/job", minHold = "10m", skipIfTaken = true)
         public void job(Runnable work) {
+            work.run();
+        }
+
+        @Retryable(backoff = @Backoff(1))
+        @Locked(LOCK)
+        public void withoutTransaction(Runnable work) {
+            work.run();
+        }
+
+        @Locked(name = "retries/printers", permits = "2", maxWait = "1m")
+        public void print(Runnable work) {
             work.run();
         }
 
@@ -124,6 +136,37 @@ class RetryOrderTest extends LedgerTests {
         assertThatThrownBy(() -> attempts.retried(work)).isInstanceOf(LockLostException.class);
 
         assertThat(balance()).isOne();
+    }
+
+    @Test
+    void aTransactionInTheBodyIsNotRepeatedAfterItsCommit() {
+        Runnable work =
+                () -> {
+                    transactions.executeWithoutResult(first -> deposit());
+                    Lease.current().expire();
+                    transactions.executeWithoutResult(second -> deposit());
+                };
+
+        assertThatThrownBy(() -> attempts.withoutTransaction(work))
+                .isInstanceOf(LockLostException.class);
+
+        assertThat(balance()).isOne();
+    }
+
+    @Test
+    void successiveCallsOfOneTransactionShareAPermit() {
+        DistributedSemaphore printers = client.semaphore("retries/printers", 2);
+
+        transactions.executeWithoutResult(
+                caller -> {
+                    for (int call = 0; call < 3; call++) {
+                        attempts.print(this::deposit);
+                    }
+                    assertThat(printers.availablePermits()).isOne();
+                });
+
+        assertThat(balance()).isEqualTo(3);
+        assertThat(printers.availablePermits()).isEqualTo(2);
     }
 
     @Test
