@@ -254,6 +254,8 @@ class TransactionRecipesTest {
                     new TableGuard().createTable(connection);
                     return true;
                 });
+        // Creates the guard's row: H2 does not report a wait for a row that is being inserted.
+        bank.depositWithTableGuard(1, 0);
     }
 
     @AfterEach
