@@ -18,6 +18,7 @@ import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 import java.lang.reflect.Method;
@@ -194,8 +195,10 @@ final class LockNameTemplate {
             String value = converter.convert(part.getValue(context));
             if (value == null) {
                 throw new IllegalArgumentException(
-                        "the lock of %s has no name, because %s is null"
-                                .formatted(method.getName(), part.getExpressionString()));
+                        "the lock of %s has no name, because %s is null; pass a value, or give a default with ?:"
+                                .formatted(
+                                        ClassUtils.getQualifiedMethodName(method),
+                                        part.getExpressionString()));
             }
             name.append(value);
         }

@@ -24,6 +24,8 @@ final class LockedInterceptor implements MethodInterceptor {
     private final LockedMethods methods;
     private final ObjectProvider<RaftLockClient> client;
     private final @Nullable PersistenceContexts persistenceContexts;
+    private final @Nullable FinishedTransactionWarning finishedTransactions =
+            HAS_TRANSACTIONS ? new FinishedTransactionWarning() : null;
 
     LockedInterceptor(
             LockedMethods methods,
@@ -67,6 +69,9 @@ final class LockedInterceptor implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         LockedMethod method = methodOf(invocation);
         LockRequest request = requestOf(invocation);
+        if (finishedTransactions != null) {
+            finishedTransactions.check(invocation);
+        }
         // Inside the same lock, the caller has to see what the method changes.
         try (Scope context =
                 persistenceContexts == null || Hold.isBlockedByThisThread(request)

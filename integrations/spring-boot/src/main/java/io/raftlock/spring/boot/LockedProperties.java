@@ -25,6 +25,15 @@ record LockedProperties(
         @Nullable Integer order) {
     static final String PREFIX = "raft-lock.locked";
 
+    LockedProperties {
+        if (maxWait != null && maxWait.isNegative()) {
+            throw RaftLockProperties.invalid(
+                    "locked.max-wait",
+                    maxWait,
+                    "the time must not be negative; remove the property to wait without a limit");
+        }
+    }
+
     /** Binds the properties without a bean, because the advisor is created before most beans. */
     static LockedProperties of(Environment environment) {
         return Binder.get(environment).bindOrCreate(PREFIX, LockedProperties.class);

@@ -3,6 +3,7 @@ package io.raftlock.spring.boot;
 import io.raftlock.client.LockLostException;
 
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -43,8 +44,7 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
             return false;
         }
         Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
-        TransactionAttribute attribute =
-                ATTRIBUTES.getTransactionAttribute(invocation.getMethod(), target);
+        TransactionAttribute attribute = attributeOf(invocation);
         if (attribute == null) {
             return true;
         }
@@ -56,6 +56,11 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
                             .equals(TransactionSynchronizationManager.getCurrentTransactionName());
             default -> true;
         };
+    }
+
+    static @Nullable TransactionAttribute attributeOf(MethodInvocation invocation) {
+        Class<?> target = Objects.requireNonNull(invocation.getThis()).getClass();
+        return ATTRIBUTES.getTransactionAttribute(invocation.getMethod(), target);
     }
 
     /** Throws if a lock that the current transaction holds was lost. */

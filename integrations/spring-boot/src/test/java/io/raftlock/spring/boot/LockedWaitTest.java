@@ -79,6 +79,15 @@ class LockedWaitTest {
     }
 
     @Test
+    void aNegativeDefaultWaitIsRefused() {
+        runner.withPropertyValues("raft-lock.locked.max-wait=-1")
+                .run(
+                        context ->
+                                assertThat(context.getStartupFailure())
+                                        .hasStackTraceContaining("must not be negative"));
+    }
+
+    @Test
     void aJobIsSkippedWithoutTheDefaultWait() {
         runner.withPropertyValues("raft-lock.locked.max-wait=1h")
                 .run(
