@@ -102,6 +102,11 @@
     </dependency>
   </dependencies>
   <build>
+    <testResources>
+      <testResource>
+        <directory>../spring-boot/src/test/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -142,11 +147,6 @@
         </configuration>
       </plugin>
     </plugins>
-    <testResources>
-      <testResource>
-        <directory>../spring-boot/src/test/resources</directory>
-      </testResource>
-    </testResources>
     <testSourceDirectory>../spring-boot/src/test/java</testSourceDirectory>
   </build>
 </project>
