@@ -39,6 +39,7 @@
     <module>integrations/spring-integration</module>
     <module>integrations/spring-integration-6</module>
     <module>examples/spring-boot</module>
+    <module>consumer-tests</module>
   </modules>
   <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
     <connection>scm:git:${repository.url}</connection>

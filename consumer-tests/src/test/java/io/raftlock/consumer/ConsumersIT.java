@@ -1,0 +1,248 @@
+package io.raftlock.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.testkit.host.Await;
+import io.raftlock.testkit.host.Folders;
+import io.raftlock.testkit.host.Programs;
+import io.raftlock.testkit.host.ServerProcess;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The examples of the manual, in projects that have only the published jars and poms. */
+class ConsumersIT {
+    private static final Path FOLDER = Path.of("target", "consumers").toAbsolutePath();
+    private static final String CLI = "io.raftlock.cli.Main";
+    private static final String SECRET_VARIABLE = "RAFT_LOCK_ADMIN_SECRET";
+    private static final String SECRET = "secret-of-this-test";
+
+    private static Release release;
+    private static Projects projects;
+    private static ServerProcess node;
+    private static RaftLockClient client;
+
+    private final List<ServerProcess> programs = new ArrayList<>();
+
+    /** The node that the examples use is the consumer of the server and of its queues. */
+    @BeforeAll
+    static void resolveProjectsAndStartNode() throws IOException {
+        Folders.delete(FOLDER);
+        release = Release.stage(Files.createDirectories(FOLDER));
+        projects = Projects.resolve(FOLDER.resolve("projects"), release);
+        node =
+                new ServerProcess(
+                        "the node",
+                        projects.java(
+                                "server",
+                                projects.jars("server"),
+                                CLI,
+                                "server",
+                                "--config",
+                                "node.yaml"),
+                        projects.folder("server").resolve("node.log"));
+        node.start();
+        client =
+                RaftLockClient.builder().endpoints(projects.address("lock-1.example:7401")).build();
+        Future<LockGrant> probe = client.lock("probe").acquireAsync();
+        Await.until(
+                "the node grants a lock", Projects.LONG, () -> probe.isDone() || !node.isRunning());
+        assertThat(node.isRunning()).as(node::log).isTrue();
+    }
+
+    @AfterEach
+    void stopPrograms() {
+        programs.forEach(ServerProcess::close);
+    }
+
+    @AfterAll
+    static void stopNode() {
+        try (ServerProcess stoppedLast = node;
+                RaftLockClient closedFirst = client) {
+            // Either is null if the setup has failed.
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bom, worked under the lock",
+        "client, stored with a token",
+        "shedlock, the job holds its lock: true",
+        "spring-boot, paid: 15",
+        "spring-integration, elected",
+        "spring-integration-6, elected",
+        "test, tests passed: 1"
+    })
+    void theFirstExampleOfAPageRuns(String project, String output) throws IOException {
+        projects.compile(project);
+        ServerProcess program = program(project, projects.jars(project), "run");
+        program.start();
+        Projects.awaitOutput(program, output);
+        assertThat(program.awaitExit(Projects.LONG)).as(program::log).isZero();
+    }
+
+    @Test
+    void aBuildWithTheMavenExtensionWaitsForItsLock() {
+        String lock = "maven/artifact:com.example:maven-resolver:1";
+        try (ServerProcess build =
+                release.maven(
+                        projects.folder("maven-resolver"),
+                        "org.apache.maven.plugins:maven-install-plugin:3.1.3:install")) {
+            try (LockGrant writer = client.readWriteLock(lock).writeLock().acquire()) {
+                build.start();
+                Await.until(
+                        "the build waits",
+                        Release.BUILD_BOUND,
+                        () ->
+                                !build.isRunning()
+                                        || client.describe(lock).orElseThrow().waiters() > 0);
+                assertThat(build.isRunning()).as(build::log).isTrue();
+            }
+            assertThat(build.awaitExit(Release.BUILD_BOUND)).as(build::log).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"embedded", "embedded-spring-boot"})
+    void embeddedNodesFormAClusterAndOneThatLostItsDataIsReplaced(String project)
+            throws IOException {
+        projects.compile(project);
+        for (String id : List.of("n1", "n2", "n3")) {
+            ServerProcess instance = program(project, projects.jars(project), id);
+            instance.environment().putAll(Map.of("NODE_ID", id, SECRET_VARIABLE, SECRET));
+            instance.start();
+        }
+        programs.forEach(instance -> Projects.awaitOutput(instance, "worked under the lock"));
+        String replace =
+                projects.fillIn("{{docs/embedded.md#Replace a node that has lost its data sh}}");
+        String check = projects.fillIn("{{docs/embedded.md#Check the new node sh}}");
+        ServerProcess n2 = programs.get(1);
+        // The other instances may have got their lock before n2 had joined.
+        runInShell(check);
+
+        n2.kill();
+        Folders.delete(n2.logFile().resolveSibling("data"));
+        n2.start();
+        Projects.awaitOutput(n2, "raft-lock members replace n2");
+
+        n2.kill();
+        try (RaftLockClient other =
+                RaftLockClient.builder()
+                        .endpoints(projects.address("app-1.example:7401"))
+                        .build()) {
+            assertThat(other.lock("meanwhile").tryAcquire(Projects.LONG)).isPresent();
+        }
+        runInShell(replace);
+        n2.start();
+        runInShell(check);
+    }
+
+    /** Runs commands in a shell in which {@code raft-lock} is the published command line. */
+    private static void runInShell(String commands) {
+        String java =
+                projects.java("server", projects.jars("server"), CLI).stream()
+                        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                        .collect(Collectors.joining(" "));
+        String script = "raft-lock() { %s \"$@\"; }\n%s".formatted(java, commands);
+        Programs.Result result =
+                Programs.run(
+                        Projects.LONG,
+                        List.of("bash", "-ec", script),
+                        "",
+                        Map.of(SECRET_VARIABLE, SECRET));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    @Test
+    void theJarsContainEveryClassThatTheyReferTo() throws IOException {
+        assertThat(ClassReferences.missingFrom(projects.jars("server"))).isEmpty();
+        for (String artifact : Release.publishedModules().keySet()) {
+            if (!artifact.equals("raft-lock-bom") && !artifact.equals("raft-lock-server")) {
+                List<Path> jars =
+                        Stream.of(artifact, "raft-lock-client", "raft-lock-embedded")
+                                .map(each -> release.file(each, "jar"))
+                                .toList();
+                assertThat(ClassReferences.missingFrom(jars)).as(artifact).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aClassThatIsLeftOutOfAJarIsNoticed() throws IOException {
+        String leftOut = "io/raftlock/server/lock/LockStateMachine";
+        Path whole = release.file("raft-lock-test", "jar");
+        Path broken = Files.copy(whole, FOLDER.resolve("broken.jar"));
+        try (FileSystem zip = FileSystems.newFileSystem(broken)) {
+            Files.delete(zip.getPath(leftOut + ".class"));
+        }
+        List<Path> jars =
+                projects.jars("test").stream()
+                        .map(jar -> jar.equals(whole) ? broken : jar)
+                        .toList();
+        assertThat(ClassReferences.missingFrom(jars)).containsExactly(leftOut);
+
+        projects.compile("test");
+        ServerProcess program = program("test", jars, "broken");
+        program.start();
+        assertThatThrownBy(() -> Projects.awaitOutput(program, "tests passed: 1"))
+                .isInstanceOf(AssertionError.class);
+        Await.until("the class is named", Projects.LONG, () -> program.log().contains(leftOut));
+    }
+
+    @Test
+    void theBomNamesEveryPublishedArtifact() {
+        assertThat(Checkout.elements(release.file("raft-lock-bom", "pom"), "artifactId"))
+                .containsExactlyInAnyOrderElementsOf(Release.publishedModules().keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "README.md#Use it",
+                "docs/client.md",
+                "docs/embedded.md",
+                "docs/shedlock.md",
+                "docs/spring-integration.md",
+                "docs/testing.md"
+            })
+    void theGradleSnippetNamesTheSameArtifactAsTheMavenOne(String page) {
+        List<String> coordinates =
+                Checkout.matches(
+                        "<(?:groupId|artifactId|version)>([^<]*)<",
+                        Checkout.codeBlock(page, "xml"));
+        assertThat(Checkout.codeBlock(page, "kotlin"))
+                .contains('"' + String.join(":", coordinates) + '"');
+    }
+
+    /** Returns a program that will run in a folder of its own, and be stopped after the test. */
+    private ServerProcess program(String project, List<Path> jars, String name) throws IOException {
+        Path folder = Files.createDirectory(projects.folder(project).resolve(name));
+        ServerProcess program =
+                new ServerProcess(
+                        project,
+                        projects.java(project, jars, "Main"),
+                        folder.resolve("output.log"));
+        programs.add(program);
+        return program;
+    }
+}

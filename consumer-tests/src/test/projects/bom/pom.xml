@@ -1,0 +1,13 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>bom</artifactId>
+  <version>1</version>
+  {{README.md#Use it xml}}
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-test</artifactId>
+    </dependency>
+  </dependencies>
+</project>

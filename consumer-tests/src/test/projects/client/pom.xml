@@ -1,0 +1,9 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>client</artifactId>
+  <version>1</version>
+  <dependencies>
+    {{docs/client.md xml}}
+  </dependencies>
+</project>

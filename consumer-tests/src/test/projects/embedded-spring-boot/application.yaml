@@ -1,0 +1,1 @@
+{{docs/embedded.md yaml}}

@@ -1,0 +1,15 @@
+import io.raftlock.client.*;
+import io.raftlock.embedded.*;
+import java.nio.file.Path;
+
+public class Main {
+    public static void main(String[] args) throws InterruptedException {
+        {{docs/embedded.md java}}
+        client.lock("orders/42").run(() -> System.out.println("worked under the lock"));
+        Thread.currentThread().join();
+    }
+
+    static void alert(String message) {
+        System.out.println(message);
+    }
+}

@@ -1,0 +1,1 @@
+{{docs/maven-resolver.md xml}}

@@ -1,0 +1,20 @@
+<project>
+  <!-- Lets one run of Maven resolve all class paths. The projects inherit nothing from it. -->
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>projects</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <modules>
+    <module>bom</module>
+    <module>client</module>
+    <module>embedded</module>
+    <module>embedded-spring-boot</module>
+    <module>server</module>
+    <module>shedlock</module>
+    <module>spring-boot</module>
+    <module>spring-integration</module>
+    <module>spring-integration-6</module>
+    <module>test</module>
+  </modules>
+</project>

@@ -1,0 +1,13 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>server</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-server</artifactId>
+      <version>{{version}}</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,1 @@
+{{docs/spring-boot.md yaml}}
