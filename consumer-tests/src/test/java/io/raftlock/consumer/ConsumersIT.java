@@ -47,7 +47,6 @@ class ConsumersIT {
     /** The node that the examples use is the consumer of the server and of its queues. */
     @BeforeAll
     static void resolveProjectsAndStartNode() throws IOException {
-        Folders.delete(FOLDER);
         release = Release.stage(Files.createDirectories(FOLDER));
         projects = Projects.resolve(FOLDER.resolve("projects"), release);
         node =
@@ -191,7 +190,7 @@ class ConsumersIT {
     void aClassThatIsLeftOutOfAJarIsNoticed() throws IOException {
         String leftOut = "io/raftlock/server/lock/LockStateMachine";
         Path whole = release.file("raft-lock-test", "jar");
-        Path broken = Files.copy(whole, FOLDER.resolve("broken.jar"));
+        Path broken = Files.copy(whole, projects.folder("test").resolve("broken.jar"));
         try (FileSystem zip = FileSystems.newFileSystem(broken)) {
             Files.delete(zip.getPath(leftOut + ".class"));
         }
@@ -222,6 +221,7 @@ class ConsumersIT {
                 "docs/client.md",
                 "docs/embedded.md",
                 "docs/shedlock.md",
+                "docs/spring-boot.md",
                 "docs/spring-integration.md",
                 "docs/testing.md"
             })

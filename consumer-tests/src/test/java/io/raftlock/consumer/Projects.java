@@ -3,6 +3,7 @@ package io.raftlock.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.testkit.host.Await;
+import io.raftlock.testkit.host.Folders;
 import io.raftlock.testkit.host.LoopbackPorts;
 import io.raftlock.testkit.host.Programs;
 import io.raftlock.testkit.host.ServerProcess;
@@ -50,6 +51,7 @@ final class Projects {
     /** Writes the projects into a folder, and lets Maven resolve their dependencies. */
     static Projects resolve(Path folder, Release release) throws IOException {
         Projects projects = new Projects(folder, release);
+        Folders.delete(folder);
         try (Stream<Path> files = Files.walk(TEMPLATES)) {
             for (Path template : files.filter(Files::isRegularFile).toList()) {
                 Path file = folder.resolve(TEMPLATES.relativize(template));

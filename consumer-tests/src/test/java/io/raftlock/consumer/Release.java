@@ -2,6 +2,7 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.testkit.host.Folders;
 import io.raftlock.testkit.host.ServerProcess;
 
 import java.io.IOException;
@@ -30,9 +31,13 @@ final class Release {
         this.repository = repository;
     }
 
-    /** Copies every published module into a new repository in the folder. */
+    /**
+     * Copies every published module into a repository in the folder, which keeps earlier downloads.
+     */
     static Release stage(Path folder) throws IOException {
         Release release = new Release(folder.resolve("repository"));
+        Folders.delete(release.repository.resolve(Path.of("io", "raftlock")));
+        Files.deleteIfExists(folder.resolve("maven.log"));
         Map<String, String> modules = publishedModules();
         release.build(
                 folder,
