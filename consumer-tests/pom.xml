@@ -210,12 +210,12 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <argLine>-Dconsumer.offline=${settings.offline}</argLine>
           <systemPropertyVariables>
             <consumer.maven>${project.build.directory}/apache-maven-${maven3.version}</consumer.maven>
             <consumer.repository>${settings.localRepository}</consumer.repository>
             <consumer.settings>${session.request.userSettingsFile.path}</consumer.settings>
             <consumer.global-settings>${session.request.globalSettingsFile.path}</consumer.global-settings>
-            <consumer.offline>${settings.offline}</consumer.offline>
           </systemPropertyVariables>
         </configuration>
       </plugin>
