@@ -2,8 +2,8 @@ package io.raftlock.server.lock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -20,13 +20,13 @@ final class HoldsByOwner {
                 return byOwner == 0 ? Long.compare(one.number(), other.number()) : byOwner;
             };
 
-    private final Set<Claim> holds;
+    private final Collection<Claim> holds;
     private @Nullable TreeSet<Claim> index;
 
     /**
      * @param holds of the session, which reports each change after it has made it
      */
-    HoldsByOwner(Set<Claim> holds) {
+    HoldsByOwner(Collection<Claim> holds) {
         this.holds = holds;
     }
 
