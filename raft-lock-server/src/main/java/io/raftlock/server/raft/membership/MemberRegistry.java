@@ -64,6 +64,12 @@ public final class MemberRegistry implements Introductions {
         return now;
     }
 
+    /** Returns the random id of the node's cluster, or an empty string if it is not known. */
+    public String clusterId() {
+        Enrollment own = now;
+        return own.isMember() ? own.cluster() : "";
+    }
+
     /** Whether the node knows the id of its cluster, and so recognises nodes of others. */
     public boolean knowsCluster() {
         return !now.cluster().isEmpty();
