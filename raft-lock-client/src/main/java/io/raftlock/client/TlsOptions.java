@@ -75,7 +75,7 @@ public final class TlsOptions {
      * Shows the nodes a certificate, whose common name is the user's name.
      *
      * @param pem file with the certificate, and then those between it and its authority
-     * @param key file with its private key, in PKCS 8 and not encrypted
+     * @param key file with its private key, in PKCS#8, PKCS#1 or SEC1 and not encrypted
      */
     public TlsOptions certificate(Path pem, Path key) {
         return new TlsOptions(

@@ -28,7 +28,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         Identity read =
                 new Identity(
                         new PemFile(key).privateKey(), new PemFile(certificate).certificates());
-        if (!read.belongsTogether()) {
+        if (!read.belongsTogether(key)) {
             throw new IllegalArgumentException(
                     "%s is not the key of the certificate in %s: write both again"
                             .formatted(key, certificate));
@@ -36,9 +36,11 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         return read;
     }
 
-    private boolean belongsTogether() {
+    private boolean belongsTogether(Path keyFile) {
+        Signature signature;
+        byte[] signed;
         try {
-            Signature signature =
+            signature =
                     Signature.getInstance(
                             switch (key.getAlgorithm()) {
                                 case "EC" -> "SHA256withECDSA";
@@ -47,7 +49,14 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
                             });
             signature.initSign(key);
             signature.update(SAMPLE);
-            byte[] signed = signature.sign();
+            signed = signature.sign();
+        } catch (GeneralSecurityException unsupported) {
+            throw new IllegalArgumentException(
+                    "%s has a key that cannot sign (%s): use RSA, EdDSA, P-256, P-384 or P-521"
+                            .formatted(keyFile, unsupported.getMessage()),
+                    unsupported);
+        }
+        try {
             signature.initVerify(chain.get(0).getPublicKey());
             signature.update(SAMPLE);
             return signature.verify(signed);

@@ -1,5 +1,7 @@
 package io.raftlock.tls;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,11 @@ public record PemFile(Path path) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
+    /** PKCS#1 and SEC1 keys say in a header that they are encrypted. */
+    private static final Pattern KEY_START =
+            Pattern.compile(
+                    "-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----(\\s*Proc-Type: *4,ENCRYPTED)?");
+
     private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
     /** Returns all certificates, in their order. */
@@ -55,25 +62,51 @@ public record PemFile(Path path) {
         }
     }
 
-    /** Returns the first private key. */
+    /** Returns the first private key, which may be in PKCS#8, PKCS#1 (RSA) or SEC1 (EC). */
     public PrivateKey privateKey() {
-        Matcher blocks = Pattern.compile("-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----").matcher(text());
-        if (!blocks.find()) {
+        String text = text();
+        Matcher start = KEY_START.matcher(text);
+        if (!start.find()) {
             throw wrong("has no private key, expected one in PEM (-----BEGIN PRIVATE KEY-----)");
         }
-        if (!blocks.group(1).equals("PRIVATE KEY")) {
+        String label = start.group(1);
+        if (label.startsWith("ENCRYPTED") || start.group(2) != null) {
             throw wrong(
-                    ("has a key that is encrypted or not in PKCS 8: convert it with \"openssl pkcs8"
-                                    + " -topk8 -nocrypt -in %s\"")
+                    "has an encrypted key: decrypt it with \"openssl pkey -in %s -out plain.key\""
                             .formatted(path.getFileName()));
         }
-        Matcher block = BLOCK.matcher(text());
-        while (block.find()) {
-            if (block.group(1).equals("PRIVATE KEY")) {
-                return privateKey(bytes(block.group(2)));
+        byte[] key = firstBlock(text, label);
+        if (key == null) {
+            throw wrong("has a private key without an end: write the file again");
+        }
+        return privateKey(
+                switch (label) {
+                    case "PRIVATE KEY" -> key;
+                    case "RSA PRIVATE KEY" -> Pkcs8.fromPkcs1(key);
+                    case "EC PRIVATE KEY" -> fromSec1(key, text);
+                    default ->
+                            throw wrong(
+                                    "has a key of type %s, expected one in PKCS#8, PKCS#1 or SEC1"
+                                            .formatted(label));
+                });
+    }
+
+    private byte[] fromSec1(byte[] key, String text) {
+        byte[] pkcs8 = Pkcs8.fromSec1(key, firstBlock(text, "EC PARAMETERS"));
+        if (pkcs8 == null) {
+            throw wrong("has an EC key that is damaged or names no curve: write the file again");
+        }
+        return pkcs8;
+    }
+
+    private byte @Nullable [] firstBlock(String text, String label) {
+        Matcher blocks = BLOCK.matcher(text);
+        while (blocks.find()) {
+            if (blocks.group(1).equals(label)) {
+                return bytes(blocks.group(2));
             }
         }
-        throw wrong("has a private key without an end: write the file again");
+        return null;
     }
 
     private PrivateKey privateKey(byte[] pkcs8) {
@@ -87,7 +120,8 @@ public record PemFile(Path path) {
                 throw new IllegalStateException("every JDK has " + algorithm, missing);
             }
         }
-        throw wrong("has a private key that is damaged or of another kind than EC, RSA and EdDSA");
+        throw wrong(
+                "has a private key that is damaged, or is not RSA, EdDSA or EC on a named curve");
     }
 
     private byte[] bytes(String base64) {

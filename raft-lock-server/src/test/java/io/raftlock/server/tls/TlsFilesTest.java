@@ -9,7 +9,6 @@ import io.raftlock.client.TlsOptions;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ServerConfig.Tls;
-import io.raftlock.tls.PemFile;
 import io.raftlock.tls.Reloaded;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -76,18 +75,6 @@ class TlsFilesTest {
         requireRefused(
                 options.store(notes, "secret".toCharArray()),
                 "notes.txt is not in PKCS 12, or has");
-    }
-
-    @Test
-    void aKeyInAnotherFormSaysHowToConvertIt() throws IOException {
-        Path key =
-                Files.writeString(
-                        folder.resolve("old.key"),
-                        "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n");
-
-        assertThatThrownBy(() -> new PemFile(key).privateKey())
-                .hasMessageContaining(
-                        "convert it with \"openssl pkcs8 -topk8 -nocrypt -in old.key");
     }
 
     @Test
