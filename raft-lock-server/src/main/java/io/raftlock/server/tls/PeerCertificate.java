@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.security.auth.x500.X500Principal;
 
 /** The certificate that the other end of a connection has shown. */
 public final class PeerCertificate {
@@ -29,8 +30,8 @@ public final class PeerCertificate {
     private PeerCertificate() {}
 
     /**
-     * Returns the common name (CN) in the certificate; empty if the other end has shown none. The
-     * handshake has checked that an authority of this node has signed it.
+     * Returns the most specific common name (CN) in the certificate; empty if the other end has
+     * shown none. The handshake has checked that an authority of this node has signed it.
      */
     public static Optional<String> commonName(Channel channel) {
         return shown(channel).flatMap(PeerCertificate::commonName);
@@ -42,22 +43,33 @@ public final class PeerCertificate {
      */
     public static Optional<String> objectionToHost(Channel channel, String host) {
         return shown(channel)
-                .map(PeerCertificate::hosts)
-                .filter(names -> names.stream().noneMatch(name -> covers(name, host)))
+                .filter(certificate -> !isFor(certificate, host))
                 .map(
-                        names ->
+                        certificate ->
                                 "has a certificate for %s, not for %.255s"
-                                        .formatted(String.join(", ", names), host));
+                                        .formatted(hosts(certificate), host));
+    }
+
+    /** As in HTTPS, an IP address counts only as an alternative name of that type. */
+    static boolean isFor(X509Certificate certificate, String host) {
+        List<String> names =
+                NetUtil.createByteArrayFromIpAddressString(host) == null
+                        ? dnsNames(certificate)
+                        : alternativeNames(certificate, IP_ADDRESS);
+        return names.stream().anyMatch(name -> covers(name, host));
+    }
+
+    /** Returns the hosts that the certificate names, for messages. */
+    static String hosts(X509Certificate certificate) {
+        List<String> hosts = new ArrayList<>(dnsNames(certificate));
+        hosts.addAll(alternativeNames(certificate, IP_ADDRESS));
+        return hosts.isEmpty() ? "no host" : String.join(", ", hosts);
     }
 
     /** As for HTTPS in the JDK, the common name counts if there are no DNS names. */
-    private static List<String> hosts(X509Certificate certificate) {
-        List<String> hosts = new ArrayList<>(alternativeNames(certificate, DNS_NAME));
-        if (hosts.isEmpty()) {
-            commonName(certificate).ifPresent(hosts::add);
-        }
-        hosts.addAll(alternativeNames(certificate, IP_ADDRESS));
-        return hosts;
+    private static List<String> dnsNames(X509Certificate certificate) {
+        List<String> names = alternativeNames(certificate, DNS_NAME);
+        return names.isEmpty() ? commonName(certificate).stream().toList() : names;
     }
 
     private static List<String> alternativeNames(X509Certificate certificate, int type) {
@@ -104,15 +116,26 @@ public final class PeerCertificate {
     }
 
     private static Optional<String> commonName(X509Certificate certificate) {
+        return commonName(certificate.getSubjectX500Principal());
+    }
+
+    /**
+     * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Empty
+     * if that is no text, or one of several in its RDN: a less specific one names somebody else.
+     */
+    static Optional<String> commonName(X500Principal subject) {
         try {
-            return new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                            .map(Rdn::getValue)
-                            .filter(String.class::isInstance)
-                            .map(String.class::cast)
-                            .findFirst();
-        } catch (InvalidNameException unreadable) {
+            LdapName name = new LdapName(subject.getName());
+            for (int at = name.size() - 1; at >= 0; at--) {
+                Attribute values = name.getRdn(at).toAttributes().get("CN");
+                if (values != null) {
+                    return values.size() == 1 && values.get() instanceof String text
+                            ? Optional.of(text)
+                            : Optional.empty();
+                }
+            }
+            return Optional.empty();
+        } catch (NamingException unreadable) {
             return Optional.empty();
         }
     }
