@@ -29,16 +29,24 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public final class PeerTrust extends X509ExtendedTrustManager {
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
+    private static final String ANY_USE = "2.5.29.37.0";
 
     /** For the checks of the JDK: TLS 1.3 does not choose a cipher by the kind of key. */
     private static final String ANY_KEY = "UNKNOWN";
 
-    private final X509ExtendedTrustManager authorities;
-    private final boolean isForNodes;
+    /** What a caller's certificate must be issued for. */
+    private enum Callers {
+        CLIENTS,
+        NODES,
+        NODES_WITH_OPTIONAL_USAGE
+    }
 
-    private PeerTrust(X509ExtendedTrustManager authorities, boolean isForNodes) {
+    private final X509ExtendedTrustManager authorities;
+    private final Callers callers;
+
+    private PeerTrust(X509ExtendedTrustManager authorities, Callers callers) {
         this.authorities = authorities;
-        this.isForNodes = isForNodes;
+        this.callers = callers;
     }
 
     /** Accepts what one of these authorities has signed. */
@@ -49,7 +57,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             for (X509Certificate each : authorities) {
                 store.setCertificateEntry("authority-" + store.size(), each);
             }
-            return new PeerTrust(manager(store), false);
+            return new PeerTrust(manager(store), Callers.CLIENTS);
         } catch (GeneralSecurityException | IOException impossible) {
             throw new IllegalStateException("a key store in memory", impossible);
         }
@@ -58,7 +66,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     /** Accepts what the JVM accepts, by its own trust store or the one that its options name. */
     public static PeerTrust ofPlatform() {
         try {
-            return new PeerTrust(manager(null), false);
+            return new PeerTrust(manager(null), Callers.CLIENTS);
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "the JVM's trust store cannot be used: " + unusable.getMessage(), unusable);
@@ -83,14 +91,22 @@ public final class PeerTrust extends X509ExtendedTrustManager {
      * so that a client's does not do.
      */
     public PeerTrust forNodes() {
-        return new PeerTrust(authorities, true);
+        return new PeerTrust(authorities, Callers.NODES);
+    }
+
+    /**
+     * Like {@link #forNodes}, but also accepts a certificate that has no extended key usage. One
+     * that is for clients alone is still refused.
+     */
+    public PeerTrust forNodesWithOptionalUsage() {
+        return new PeerTrust(authorities, Callers.NODES_WITH_OPTIONAL_USAGE);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType)
             throws CertificateException {
         try {
-            if (isForNodes) {
+            if (callers != Callers.CLIENTS) {
                 requireServerUse(chain[0]);
                 authorities.checkServerTrusted(chain, ANY_KEY);
             } else {
@@ -101,10 +117,18 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private static void requireServerUse(X509Certificate certificate) throws CertificateException {
+    private void requireServerUse(X509Certificate certificate) throws CertificateException {
         List<String> uses = certificate.getExtendedKeyUsage();
-        if (uses == null || !uses.contains(SERVER_USE)) {
+        if (uses != null && uses.contains(SERVER_USE)) {
+            return;
+        }
+        if (uses != null && !uses.contains(ANY_USE)) {
             throw new CertificateException("it is not for servers, as that of a node has to be");
+        }
+        if (callers != Callers.NODES_WITH_OPTIONAL_USAGE) {
+            throw new CertificateException(
+                    "it lacks the extended key usage serverAuth (issue it with that usage, or set"
+                            + " tls.require-extended-key-usage to false on all nodes)");
         }
     }
 
@@ -173,10 +197,15 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         return LocalDate.ofInstant(time, ZoneOffset.UTC);
     }
 
+    /**
+     * Also keeps the session from being resumed. A resumed handshake has no certificate to check,
+     * and earns a new ticket, so its caller would stay authenticated after the certificate expires.
+     */
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
         checkClientTrusted(chain, keyType);
+        engine.getHandshakeSession().invalidate();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * What is made of some files, and made again when they have changed. If the new files cannot be
@@ -19,13 +20,14 @@ public final class Reloaded<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
     private final List<Path> files;
-    private final Supplier<T> read;
+    private final UnaryOperator<T> renew;
     private byte[][] used;
 
     /** Files that could not be used, or null. */
     private byte @Nullable [][] refused;
 
     private boolean hasWarned;
+    private volatile boolean isRefused;
     private volatile T value;
 
     /**
@@ -34,8 +36,18 @@ public final class Reloaded<T> implements Supplier<T> {
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
      */
     public Reloaded(List<Path> files, Supplier<T> read) {
+        this(files, read, former -> read.get());
+    }
+
+    /**
+     * Reads the files.
+     *
+     * @param read throws an {@link IllegalArgumentException} if they cannot be used
+     * @param renew does the same for changed files, and is given the value in use
+     */
+    public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> renew) {
         this.files = List.copyOf(files);
-        this.read = read;
+        this.renew = renew;
         this.used = contents();
         this.value = read.get();
     }
@@ -46,33 +58,43 @@ public final class Reloaded<T> implements Supplier<T> {
         return value;
     }
 
+    /** Whether the files have changed, and have been found unusable twice in a row. */
+    public boolean isRefused() {
+        return isRefused;
+    }
+
     /**
      * Looks whether the files have changed. Warns when they could not be used twice in a row, as
-     * they are seldom all replaced at the same moment.
+     * they are seldom all replaced at the same moment. Refused files are tried again each time: a
+     * certificate may have become valid.
      */
     public synchronized void look() {
         byte[][] found = contents();
         if (Arrays.deepEquals(found, used)) {
-            refused = null;
-            return;
-        }
-        boolean isSame = Arrays.deepEquals(found, refused);
-        if (isSame && hasWarned) {
+            forgetRefusal();
             return;
         }
         try {
-            value = read.get();
+            value = renew.apply(value);
             used = found;
-            refused = null;
+            forgetRefusal();
             LOG.info("new connections use the changed {}", names());
-        } catch (IllegalArgumentException wrong) {
-            refused = found;
-            hasWarned = isSame;
-            if (isSame) {
+        } catch (RuntimeException wrong) {
+            // Not only what is expected: an exception would end the task that looks.
+            boolean isSame = Arrays.deepEquals(found, refused);
+            if (isSame && !hasWarned) {
                 LOG.warn(
                         "{}; until then, new connections use the former files", wrong.getMessage());
+                isRefused = true;
             }
+            refused = found;
+            hasWarned = isSame;
         }
+    }
+
+    private void forgetRefusal() {
+        refused = null;
+        isRefused = false;
     }
 
     private String names() {

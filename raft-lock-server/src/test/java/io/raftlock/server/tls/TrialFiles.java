@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -38,6 +39,14 @@ record TrialFiles(Path folder, TrialAuthority authority) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Changes a file in one step, so that a node never reads half of it. */
+    void replace(Path file, String content) throws IOException {
+        Files.move(
+                Files.writeString(folder.resolve("draft"), content),
+                file,
+                StandardCopyOption.ATOMIC_MOVE);
     }
 
     Path certificate(String name) {
