@@ -83,10 +83,11 @@ public final class DataDirectory implements AutoCloseable {
         Identity own = new Identity(cluster, nodeId);
         try {
             checkOwner(root, own);
-            Files.createDirectories(root);
+            PrivateDirectory.create(root);
             FileChannel lock = lock(root);
             try {
                 prepare(root, own);
+                PrivateDirectory.restrict(root);
                 return new DataDirectory(root, lock);
             } catch (IOException | NodeStartException failure) {
                 lock.close();

@@ -21,6 +21,7 @@ public final class DurableFile {
     static void write(Path file, byte[] content) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + DRAFT);
         Files.write(draft, content);
+        PrivateDirectory.restrictFile(draft);
         force(draft, StandardOpenOption.WRITE);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         force(file.resolveSibling("."), StandardOpenOption.READ);
