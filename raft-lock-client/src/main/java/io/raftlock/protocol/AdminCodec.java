@@ -63,22 +63,44 @@ final class AdminCodec {
     static void write(ByteBuf out, Response.Membership membership) {
         out.writeLong(membership.version());
         FieldCodec.writeCount(out, membership.members().size());
-        for (Response.Member member : membership.members()) {
-            write(out, member.addresses());
-            out.writeByte(member.state().code());
-        }
+        membership.members().forEach(member -> write(out, member));
     }
 
     static Response.Membership readMembership(ByteBuf in) {
         return new Response.Membership(
-                in.readLong(),
+                in.readLong(), FieldCodec.readList(in, MIN_MEMBER_BYTES, AdminCodec::readMember));
+    }
+
+    static void write(ByteBuf out, Response.ClusterView view) {
+        writeText(out, view.clusterId());
+        FieldCodec.writeCount(out, view.members().size());
+        for (Response.MemberView member : view.members()) {
+            write(out, member.member());
+            out.writeBoolean(member.isReachable());
+            writeText(out, member.configuredClient());
+        }
+    }
+
+    static Response.ClusterView readClusterView(ByteBuf in) {
+        return new Response.ClusterView(
+                readText(in),
                 FieldCodec.readList(
                         in,
                         MIN_MEMBER_BYTES,
                         member ->
-                                new Response.Member(
-                                        readAddresses(member),
-                                        MemberState.of(member.readUnsignedByte()))));
+                                new Response.MemberView(
+                                        readMember(member),
+                                        member.readBoolean(),
+                                        readText(member))));
+    }
+
+    private static void write(ByteBuf out, Response.Member member) {
+        write(out, member.addresses());
+        out.writeByte(member.state().code());
+    }
+
+    private static Response.Member readMember(ByteBuf in) {
+        return new Response.Member(readAddresses(in), MemberState.of(in.readUnsignedByte()));
     }
 
     static void write(ByteBuf out, Response.BackupPart part) {

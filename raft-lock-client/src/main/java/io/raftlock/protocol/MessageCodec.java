@@ -67,7 +67,7 @@ public final class MessageCodec {
             case FORCE_DELETE -> StoredCodec.write(out, (Request.ForceDelete) request);
             case FORCE_RELEASE_OF_SESSION ->
                     OperatorCodec.write(out, (Request.ForceReleaseOfSession) request);
-            case STATUS, MEMBERS, DESCRIBE_EXPOSURE, DESCRIBE_MEMBERSHIP -> {}
+            case STATUS, MEMBERS, DESCRIBE_EXPOSURE, DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER -> {}
         }
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
             OptionalFields.writeKnownMembers(out, frame.knownMembers());
@@ -141,6 +141,7 @@ public final class MessageCodec {
             case WAIT_REFUSED -> write(out, (Response.WaitRefused) response);
             case STORED -> StoredCodec.write(out, (Response.Stored) response);
             case DELETED -> out.writeInt(((Response.Deleted) response).count());
+            case CLUSTER_VIEW -> AdminCodec.write(out, (Response.ClusterView) response);
             case SESSION_CLOSED, CANCELLED, RELEASED, LOCK_FREE, DONE -> {}
         }
         ClientAddresses members = frame.members();
@@ -207,6 +208,7 @@ public final class MessageCodec {
             case MEMBERS -> new Request.Members();
             case DESCRIBE_EXPOSURE -> new Request.DescribeExposure();
             case CHANGE_MEMBERSHIP -> AdminCodec.readChangeMembership(in);
+            case DESCRIBE_CLUSTER -> new Request.DescribeCluster();
             case DESCRIBE_MEMBERSHIP -> new Request.DescribeMembership();
             case READ_BACKUP -> AdminCodec.readReadBackup(in);
             case CHANGE_USER -> UserCodec.readChangeUser(in);
@@ -279,6 +281,7 @@ public final class MessageCodec {
             case SESSIONS -> OperatorCodec.readSessions(in);
             case WAITS -> OperatorCodec.readWaits(in);
             case QUOTAS -> OperatorCodec.readQuotas(in);
+            case CLUSTER_VIEW -> AdminCodec.readClusterView(in);
             case MEMBERSHIP -> AdminCodec.readMembership(in);
             case BACKUP_PART -> AdminCodec.readBackupPart(in);
             case LOCK_DETAILS -> LockCodec.readDetails(in);

@@ -569,6 +569,14 @@ public sealed interface Request {
         }
     }
 
+    /** Asks any node for the id of its cluster and the members that it reaches. Since version 3. */
+    record DescribeCluster() implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.DESCRIBE_CLUSTER;
+        }
+    }
+
     /** A question to the leader, which answers with what the caller may inspect. */
     sealed interface Inspection extends Request {
         /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty text. */
@@ -646,7 +654,8 @@ public sealed interface Request {
         DELETE(39, 3),
         LIST_STORED(40, 3),
         FORCE_DELETE(41, 3),
-        FORCE_RELEASE_OF_SESSION(42, 3);
+        FORCE_RELEASE_OF_SESSION(42, 3),
+        DESCRIBE_CLUSTER(43, 3);
 
         private final int code;
         private final int version;
@@ -713,6 +722,7 @@ public sealed interface Request {
                 case 40 -> LIST_STORED;
                 case 41 -> FORCE_DELETE;
                 case 42 -> FORCE_RELEASE_OF_SESSION;
+                case 43 -> DESCRIBE_CLUSTER;
                 default -> throw new ProtocolException("unknown request kind " + code);
             };
         }

@@ -476,6 +476,31 @@ public sealed interface Response {
         }
     }
 
+    /**
+     * The cluster as one node sees it. Since version 3.
+     *
+     * @param clusterId random id of the cluster; empty if the node is not a member of one
+     */
+    record ClusterView(String clusterId, List<MemberView> members) implements Response {
+        public ClusterView {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.CLUSTER_VIEW;
+        }
+    }
+
+    /**
+     * A member as one node sees it.
+     *
+     * @param isReachable whether it answers that node as a member of the same cluster
+     * @param configuredClient the client address in the member's own configuration; empty if
+     *     unknown
+     */
+    record MemberView(Member member, boolean isReachable, String configuredClient) {}
+
     Kind kind();
 
     /** The kinds of response, with their codes in the protocol. */
@@ -513,7 +538,8 @@ public sealed interface Response {
         EXPOSURE(31),
         WAIT_REFUSED(32),
         STORED(33),
-        DELETED(34);
+        DELETED(34),
+        CLUSTER_VIEW(35);
 
         private final int code;
 
@@ -561,6 +587,7 @@ public sealed interface Response {
                 case 32 -> WAIT_REFUSED;
                 case 33 -> STORED;
                 case 34 -> DELETED;
+                case 35 -> CLUSTER_VIEW;
                 default -> throw new ProtocolException("unknown response kind " + code);
             };
         }

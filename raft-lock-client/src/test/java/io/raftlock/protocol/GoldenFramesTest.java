@@ -316,6 +316,13 @@ class GoldenFramesTest {
                                         name, StoredSummary.Kind.RESERVATION, "", 1, 0, 100)),
                         "orders/42"));
         response("response.deleted", new Response.Deleted(2));
+        request("request.describe_cluster", new Request.DescribeCluster());
+        Response.Member voter =
+                new Response.Member(new MemberAddresses("n", "r:1", "c:2"), MemberState.VOTER);
+        response(
+                "response.cluster_view",
+                new Response.ClusterView(
+                        "id", List.of(new Response.MemberView(voter, true, "c:3"))));
     }
 
     private static void change(String name, MembershipChange change) {
@@ -443,6 +450,7 @@ class GoldenFramesTest {
                         "request.count_down_with_lifetime",
                         "request.resize_with_lifetime",
                         "request.delete",
+                        "request.describe_cluster",
                         "request.list_stored",
                         "request.force_delete",
                         "request.force_release_of_session",

@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeStatus;
@@ -28,15 +29,31 @@ sealed interface Answer {
      *
      * @param members in its log; empty if the node is too old to tell, or did not tell in time
      * @param membership that it knows, with all addresses; empty as above
+     * @param view of its cluster; empty as above
      */
     record Up(
             Endpoint endpoint,
             NodeStatus status,
             Optional<Members> members,
-            Optional<Membership> membership)
+            Optional<Membership> membership,
+            Optional<ClusterView> view)
             implements Answer {
         /** The role of a node that does not take part in the cluster yet. */
         private static final String NOT_STARTED = "UNINITIALIZED";
+
+        /** Makes the answer of a node that does not describe its cluster. */
+        Up(
+                Endpoint endpoint,
+                NodeStatus status,
+                Optional<Members> members,
+                Optional<Membership> membership) {
+            this(endpoint, status, members, membership, Optional.empty());
+        }
+
+        /** Returns the id of the node's cluster, or an empty string if it is unknown. */
+        String clusterId() {
+            return view.map(ClusterView::clusterId).orElse("");
+        }
 
         /** Whether the node leads, by its own word. */
         boolean leads() {

@@ -16,7 +16,9 @@ record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
     String text() {
         Optional<NamedMembers> named = now.membership().named();
         if (named.isEmpty() || now.leader().isEmpty()) {
-            return "no node leads; the change goes on when one does";
+            return now.split()
+                    .map(Split::text)
+                    .orElse("no node leads; the change goes on when one does");
         }
         return goal.voter()
                 .filter(member -> !goal.hasVoter(named.get()))

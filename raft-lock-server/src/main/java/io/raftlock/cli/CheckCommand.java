@@ -75,7 +75,9 @@ final class CheckCommand implements Callable<Integer> {
                 if (System.nanoTime() - startNanos >= wait.toNanos()) {
                     progress.last(obstacle.get());
                     output.printIfJson(json(obstacle));
-                    return now.leader().isEmpty() ? ExitCode.NO_LEADER : ExitCode.NOT_REDUNDANT;
+                    return now.leader().isEmpty() && now.split().isEmpty()
+                            ? ExitCode.NO_LEADER
+                            : ExitCode.NOT_REDUNDANT;
                 }
                 progress.show(obstacle.get());
                 before = now;

@@ -59,11 +59,6 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
         return answers.stream().filter(node -> !includes(node).orElse(true)).toList();
     }
 
-    /** Returns where to ask the members that were not asked yet, as far as that is known. */
-    List<Endpoint> unasked() {
-        return named.map(members -> members.unasked(answers)).orElse(List.of());
-    }
-
     /**
      * Returns the raft addresses of members that cannot be asked, since nobody names their client
      * addresses: neither the configuration nor the cluster.

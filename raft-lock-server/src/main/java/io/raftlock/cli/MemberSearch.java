@@ -27,12 +27,16 @@ record MemberSearch(StatusProbe probe, Duration limit) {
     /**
      * Returns the members as soon as a node names them.
      *
-     * @throws CommandException if none does so before the limit, or can
+     * @throws CommandException if none does so before the limit, or can, or if the nodes belong to
+     *     different clusters
      */
     Found find(List<Endpoint> endpoints) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
             StatusReport report = probe.ask(endpoints);
+            if (report.split().isPresent()) {
+                throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
+            }
             if (report.membership().named().isPresent()) {
                 return new Found(report, report.membership().named().get());
             }

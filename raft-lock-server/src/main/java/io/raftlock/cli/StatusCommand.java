@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
         name = "status",
         description = {
             "Shows the status of each node.",
-            "Exits with 0 if a node leads, 1 if none does, 4 if replicas differ, and 5 if a node runs that is not a member."
+            "Exits with 0 if a node leads, 1 if none does, 4 if replicas differ, and 5 if the nodes belong to different clusters or one is not a member."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -69,6 +69,9 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static int exitCode(StatusReport report) {
+        if (report.split().isPresent()) {
+            return ExitCode.MEMBERS_DIFFER;
+        }
         if (!report.differences().isEmpty()) {
             return ExitCode.REPLICAS_DIFFER;
         }
@@ -87,7 +90,9 @@ final class StatusCommand implements Callable<Integer> {
             throws InterruptedException {
         long startNanos = System.nanoTime();
         StatusReport report = probe.ask(endpoints);
-        while (report.leader().isEmpty() && System.nanoTime() - startNanos < wait.toNanos()) {
+        while (report.leader().isEmpty()
+                && report.split().isEmpty()
+                && System.nanoTime() - startNanos < wait.toNanos()) {
             Thread.sleep(PAUSE.toMillis());
             report = probe.ask(endpoints);
         }

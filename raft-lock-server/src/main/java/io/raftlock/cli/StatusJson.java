@@ -3,7 +3,9 @@ package io.raftlock.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.metrics.ClusterHealth;
 
+import java.util.List;
 import java.util.Map;
 
 /** Renders a report as JSON, for programs. */
@@ -26,7 +28,24 @@ final class StatusJson {
         }
         membership.ofLeader().forEach(root.putArray("members")::add);
         report.differences().forEach(root.putArray("differences")::add);
+        report.split().ifPresent(split -> write(split, root));
+        report.health().ifPresent(health -> write(health, root));
         return root;
+    }
+
+    private static void write(ClusterHealth health, ObjectNode root) {
+        root.put("failureTolerance", health.failureTolerance());
+        root.put("configuredFailureTolerance", health.configuredFailureTolerance());
+        health.warnings().forEach(root.putArray("warnings")::add);
+    }
+
+    private static void write(Split split, ObjectNode root) {
+        root.withArray("differences").add(split.text());
+        for (List<Answer.Up> nodes : split.clusters()) {
+            ObjectNode cluster = root.withArray("clusters").addObject();
+            cluster.put("id", Split.id(nodes).orElse(null));
+            nodes.stream().map(Answer::name).forEach(cluster.putArray("nodes")::add);
+        }
     }
 
     private static void write(Answer answer, ObjectNode node) {
@@ -37,9 +56,13 @@ final class StatusJson {
             node.put("problem", down.why());
             return;
         }
-        NodeStatus status = ((Answer.Up) answer).status();
+        Answer.Up up = (Answer.Up) answer;
+        NodeStatus status = up.status();
         node.put("reachable", true);
         node.put("id", status.nodeId());
+        if (!up.clusterId().isEmpty()) {
+            node.put("clusterId", up.clusterId());
+        }
         node.put("role", status.role());
         node.put("term", status.term());
         node.put("leader", status.leaderId());

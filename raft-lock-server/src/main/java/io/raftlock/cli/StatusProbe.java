@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeStatus;
@@ -32,10 +33,10 @@ final class StatusProbe implements AutoCloseable {
      */
     StatusReport ask(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
-        List<Endpoint> unasked = report.membership().unasked();
+        List<Endpoint> unasked = report.unasked();
         while (!unasked.isEmpty()) {
             report = report.with(askAll(unasked));
-            unasked = report.membership().unasked();
+            unasked = report.unasked();
         }
         return report.withoutFormerMembers();
     }
@@ -69,19 +70,24 @@ final class StatusProbe implements AutoCloseable {
                 askForMore(endpoint, new Request.Members(), Members.class);
         CompletableFuture<Optional<Membership>> membership =
                 askForMore(endpoint, new Request.DescribeMembership(), Membership.class);
-        return status.thenCombine(
-                        members.thenCombine(membership, Known::new),
-                        (answer, known) -> answer(endpoint, answer, known))
+        CompletableFuture<Optional<ClusterView>> view =
+                askForMore(endpoint, new Request.DescribeCluster(), ClusterView.class);
+        return CompletableFuture.allOf(status, members, membership, view)
+                .thenApply(
+                        all ->
+                                status.join() instanceof NodeStatus node
+                                        ? new Answer.Up(
+                                                endpoint,
+                                                node,
+                                                members.join(),
+                                                membership.join(),
+                                                view.join())
+                                        : down(endpoint, status.join()))
                 .exceptionally(
                         failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));
     }
 
-    private record Known(Optional<Members> members, Optional<Membership> membership) {}
-
-    private static Answer answer(Endpoint endpoint, Response answer, Known known) {
-        if (answer instanceof NodeStatus status) {
-            return new Answer.Up(endpoint, status, known.members(), known.membership());
-        }
+    private static Answer down(Endpoint endpoint, Response answer) {
         return new Answer.Down(
                 endpoint,
                 answer instanceof Response.Refused refused

@@ -1,6 +1,9 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.Response.ClusterView;
+import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.metrics.ClusterHealth;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,11 +50,84 @@ record StatusReport(List<Answer> answers) {
                 .toList();
     }
 
+    /** Returns the clusters that the nodes form, if there is more than one. */
+    Optional<Split> split() {
+        return Split.find(answers);
+    }
+
+    /** Returns a report for each cluster. */
+    private List<StatusReport> clusters() {
+        return split().map(
+                        split ->
+                                split.clusters().stream()
+                                        .map(nodes -> new StatusReport(List.copyOf(nodes)))
+                                        .toList())
+                .orElse(List.of(this));
+    }
+
+    /** Returns where to ask the members that were not asked yet, as far as that is known. */
+    List<Endpoint> unasked() {
+        return clusters().stream()
+                .flatMap(cluster -> NamedMembers.newest(cluster.answers()).stream())
+                .flatMap(members -> members.unasked(answers).stream())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the health of the cluster as its leader sees it, or else the follower that names the
+     * leader. Older versions do not tell, so for them the nodes that answer here count as
+     * reachable. Empty without a leader.
+     */
+    Optional<ClusterHealth> health() {
+        return leader().flatMap(leader -> viewOf(leader.source()).or(this::ownView))
+                .map(ClusterHealth::new);
+    }
+
+    private Optional<List<MemberView>> viewOf(String id) {
+        return answers.stream()
+                .flatMap(
+                        node ->
+                                node instanceof Answer.Up up && up.name().equals(id)
+                                        ? up.view().stream()
+                                        : Stream.empty())
+                .map(ClusterView::members)
+                .findFirst();
+    }
+
+    private Optional<List<MemberView>> ownView() {
+        return membership()
+                .named()
+                .map(
+                        named ->
+                                named.entries().stream()
+                                        .map(
+                                                member ->
+                                                        new MemberView(
+                                                                member,
+                                                                runs(member.addresses().id()),
+                                                                ""))
+                                        .toList());
+    }
+
+    private boolean runs(String id) {
+        return answers.stream()
+                .anyMatch(
+                        node ->
+                                node instanceof Answer.Up up
+                                        && up.name().equals(id)
+                                        && !up.isNotStarted());
+    }
+
     /**
      * Returns the leader of the highest term that any node knows, if it answers that it leads and
-     * is ready. If it was not asked, the answer of a follower will do.
+     * is ready. If it was not asked, the answer of a follower will do. Nodes of several clusters
+     * have no common leader.
      */
     Optional<Leader> leader() {
+        if (split().isPresent()) {
+            return Optional.empty();
+        }
         long term = up().stream().mapToLong(NodeStatus::term).max().orElse(0);
         List<NodeStatus> current = up().stream().filter(status -> status.term() == term).toList();
         return current.stream()
@@ -86,11 +162,19 @@ record StatusReport(List<Answer> answers) {
     }
 
     LoggedMembers membership() {
-        return LoggedMembers.of(answers, leader());
+        return split().isPresent()
+                ? new LoggedMembers(answers, List.of(), Optional.empty())
+                : LoggedMembers.of(answers, leader());
     }
 
-    /** Returns a line for each log index at which nodes have different states. */
+    /** Returns a line for each log index at which nodes of one cluster have different states. */
     List<String> differences() {
+        return clusters().stream()
+                .flatMap(cluster -> cluster.differentReplicas().stream())
+                .toList();
+    }
+
+    private List<String> differentReplicas() {
         TreeMap<Long, List<NodeStatus>> byIndex = new TreeMap<>();
         for (NodeStatus status : up()) {
             byIndex.computeIfAbsent(status.appliedIndex(), index -> new ArrayList<>()).add(status);

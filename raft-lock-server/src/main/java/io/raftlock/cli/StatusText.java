@@ -45,7 +45,15 @@ final class StatusText {
         report.answers().forEach(answer -> table.add(cells(answer)));
         List<String> lines = new ArrayList<>(table.lines());
         lines.add(summary());
-        lines.addAll(membership.differences());
+        report.split()
+                .ifPresentOrElse(
+                        split -> lines.add(split.text()),
+                        () -> lines.addAll(membership.differences()));
+        report.health()
+                .ifPresent(
+                        health ->
+                                health.warnings()
+                                        .forEach(warning -> lines.add("degraded: " + warning)));
         lines.addAll(report.differences());
         return lines;
     }
@@ -87,7 +95,16 @@ final class StatusText {
 
     private String summary() {
         int nonMembers = membership.nonMembers().size();
-        return report.leader().map(StatusText::text).orElse("no leader")
+        return report.leader()
+                        .map(StatusText::text)
+                        .or(
+                                () ->
+                                        report.split()
+                                                .map(
+                                                        split ->
+                                                                split.clusters().size()
+                                                                        + " clusters"))
+                        .orElse("no leader")
                 + ", %d of %d nodes answer".formatted(report.up().size(), report.answers().size())
                 + switch (nonMembers) {
                     case 0 -> "";

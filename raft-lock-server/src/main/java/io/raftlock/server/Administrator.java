@@ -2,7 +2,6 @@ package io.raftlock.server;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.MemberAddresses;
-import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -10,17 +9,14 @@ import io.raftlock.server.backup.Backups;
 import io.raftlock.server.config.AdminSecret;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ServerConfig;
-import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
-import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.net.Administration;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.raft.group.RaftGroup;
+import io.raftlock.server.raft.membership.MemberViews;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -41,7 +37,11 @@ final class Administrator implements Administration {
     @Override
     public void handle(Request request, Consumer<Response> answer) {
         if (request instanceof Request.DescribeMembership) {
-            answer.accept(describe(group.membership()));
+            Membership members = group.membership();
+            answer.accept(
+                    new Response.Membership(members.version(), MemberViews.describe(members)));
+        } else if (request instanceof Request.DescribeCluster) {
+            answer.accept(group.view());
         } else if (request instanceof Request.ChangeMembership change) {
             change(change.change(), answer);
         } else if (request instanceof Request.ReadBackup read) {
@@ -119,30 +119,5 @@ final class Administrator implements Administration {
                 : new Response.Refused(
                         ErrorCode.DENIED,
                         "the secret is not the \"admin-secret\" of the node that leads");
-    }
-
-    private static Response.Membership describe(Membership membership) {
-        List<Response.Member> members = new ArrayList<>();
-        membership.voters().forEach(voter -> members.add(member(voter, state(voter, membership))));
-        for (MembershipStep step : membership.steps()) {
-            if (step instanceof MembershipStep.Add add) {
-                boolean isAwaited = add.member().disk().isEmpty();
-                members.add(
-                        member(
-                                add.member(),
-                                isAwaited ? MemberState.AWAITED : MemberState.JOINING));
-            }
-        }
-        return new Response.Membership(membership.version(), members);
-    }
-
-    private static MemberState state(MemberRecord voter, Membership membership) {
-        return membership.steps().contains(new MembershipStep.Remove(voter.id()))
-                ? MemberState.LEAVING
-                : MemberState.VOTER;
-    }
-
-    private static Response.Member member(MemberRecord member, MemberState state) {
-        return new Response.Member(member.addresses(), state);
     }
 }

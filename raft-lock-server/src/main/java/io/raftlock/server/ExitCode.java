@@ -14,7 +14,7 @@ public final class ExitCode {
     /** {@code status}: nodes that have applied the same entries have different states. */
     public static final int REPLICAS_DIFFER = 4;
 
-    /** {@code status}: a node leads, but a node that is not a member runs. */
+    /** {@code status}: the nodes belong to different clusters, or one that is not a member runs. */
     public static final int MEMBERS_DIFFER = 5;
 
     /** {@code check}: the node has not caught up, or one more failure would cost the majority. */

@@ -82,6 +82,7 @@ final class PretendNode implements AutoCloseable {
                     SET_QUOTA,
                     LIST_QUOTAS,
                     DESCRIBE_EXPOSURE,
+                    DESCRIBE_CLUSTER,
                     COUNT_DOWN_WITH_LIFETIME,
                     RESIZE_WITH_LIFETIME,
                     DELETE,

@@ -4,7 +4,12 @@ package io.raftlock.server.lock;
 public sealed interface MembershipStep {
 
     /** The member catches up without a vote, and then becomes a voter. */
-    record Add(MemberRecord member) implements MembershipStep {}
+    record Add(MemberRecord member) implements MembershipStep {
+        /** Whether the member's node has yet to show up, so that the engine does not know it. */
+        public boolean isAwaited() {
+            return member.disk().isEmpty();
+        }
+    }
 
     /** The voter with that id loses its vote, and then leaves the cluster. */
     record Remove(String id) implements MembershipStep {}

@@ -3,6 +3,7 @@ package io.raftlock.server.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -176,6 +177,11 @@ public final class ServerMetrics implements AutoCloseable {
                 "Heap of the state at which this node, as leader, refuses to add to it",
                 bytes,
                 Long::doubleValue);
+    }
+
+    /** Adds the metrics of another part of the node. */
+    public void register(MeterBinder metrics) {
+        metrics.bindTo(registry);
     }
 
     /** Adds the metrics of the Raft group. */

@@ -146,7 +146,7 @@ public final class RequestRouter {
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
             case STATUS -> facts.status(status -> from.send(callId, status));
             case MEMBERS -> facts.members(members -> from.send(callId, members));
-            case DESCRIBE_MEMBERSHIP ->
+            case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER ->
                     administration.handle(request, response -> from.send(callId, response));
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
             case CHANGE_MEMBERSHIP,

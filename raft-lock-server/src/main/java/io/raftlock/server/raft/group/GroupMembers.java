@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.raft.FatalHandler;
@@ -11,7 +12,10 @@ import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Joining;
+import io.raftlock.server.raft.membership.MemberRegistry;
+import io.raftlock.server.raft.membership.MemberViews;
 import io.raftlock.server.raft.membership.MembershipChanger;
+import io.raftlock.server.raft.transport.PeerPings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     // Set by open.
     private volatile @Nullable Joining joining;
     private volatile @Nullable MembershipChanger changer;
+    private volatile @Nullable MemberViews views;
 
     /**
      * @param fatal called when this node was removed from its cluster, and while it waits for
@@ -45,6 +50,18 @@ final class GroupMembers implements LogListener, AutoCloseable {
         joining = opened;
         changer = new MembershipChanger(settings, opened.registry(), group);
         return opened;
+    }
+
+    /** Exchanges client addresses with the peers, and learns which of them answer. */
+    void watch(MemberRegistry registry, PeerPings pings) throws NodeStartException {
+        String clientAddress = settings.self().clientAddress();
+        pings.advertise(clientAddress);
+        views = new MemberViews(settings.nodeId(), clientAddress, registry, pings);
+    }
+
+    ClusterView view(Membership applied) {
+        MemberViews known = views;
+        return known == null ? MemberViews.NONE : known.of(newest(applied));
     }
 
     private void removed() {

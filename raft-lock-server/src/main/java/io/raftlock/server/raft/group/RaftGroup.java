@@ -145,6 +145,7 @@ public final class RaftGroup implements ReplicatedLog {
                             member.registry(),
                             settings.network().security(),
                             settings.network().faults());
+            members.watch(member.registry(), transport.pings());
             // The port first: if it is in use, nothing has been written yet.
             NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
             server = listening;
@@ -381,6 +382,13 @@ public final class RaftGroup implements ReplicatedLog {
     /** Returns the newest membership that this node knows. */
     public Membership membership() {
         return members.newest(read(LockStateMachine::membership));
+    }
+
+    /**
+     * Returns the id of the cluster and which members this node reaches. Never waits for a peer.
+     */
+    public Response.ClusterView view() {
+        return members.view(read(LockStateMachine::membership));
     }
 
     // -- state

@@ -78,12 +78,15 @@ final class NettyRpcClient implements RpcClient {
     }
 
     private void connectPeers() {
-        settings.peers().get().stream()
+        List<Endpoint> members = settings.peers().get();
+        settings.pings().retain(members);
+        members.stream()
                 .filter(peer -> !closed)
                 .forEach(
                         peer -> {
                             links(peer).startConnecting();
                             introduceAgain(peer);
+                            settings.pings().ping(peer, links(peer).heartbeats());
                         });
     }
 

@@ -89,6 +89,7 @@ public final class NettyRpcServer implements RpcServer {
         server.processors.computeIfPresent(
                 RaftMessage.APPEND_ENTRIES_REQUEST,
                 (type, engine) -> new AppendProcessor(engine, () -> server.snapshot));
+        server.registerProcessor(new PeerPings.Processor(settings.pings()));
         server.registerProcessor(new FormatProcessor(settings.formats(), settings.introductions()));
         return server;
     }

@@ -1,0 +1,106 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response.Members;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Nodes that were expected to form one cluster, but form several.
+ *
+ * @param clusters the nodes of each; at least two
+ */
+record Split(List<List<Answer.Up>> clusters) {
+    /** Compares the cluster ids; for nodes that do not tell theirs, leaders and members. */
+    static Optional<Split> find(List<Answer> answers) {
+        List<Answer.Up> nodes =
+                answers.stream()
+                        .filter(Answer.Up.class::isInstance)
+                        .map(Answer.Up.class::cast)
+                        .toList();
+        Map<String, List<Answer.Up>> byId =
+                nodes.stream()
+                        .filter(node -> !node.clusterId().isEmpty())
+                        .collect(
+                                Collectors.groupingBy(
+                                        Answer.Up::clusterId,
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
+        return byId.size() > 1
+                ? Optional.of(new Split(List.copyOf(byId.values())))
+                : byLeaders(nodes.stream().filter(node -> !node.isNotStarted()).toList());
+    }
+
+    private static Optional<Split> byLeaders(List<Answer.Up> nodes) {
+        for (Answer.Up leader : nodes) {
+            if (leader.leads() && nodes.stream().anyMatch(node -> isForeign(node, leader))) {
+                Map<Boolean, List<Answer.Up>> sides =
+                        nodes.stream()
+                                .collect(Collectors.partitioningBy(node -> follows(node, leader)));
+                return Optional.of(
+                        new Split(
+                                List.of(
+                                        sides.getOrDefault(true, List.of()),
+                                        sides.getOrDefault(false, List.of()))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean follows(Answer.Up node, Answer.Up leader) {
+        return node.name().equals(leader.name()) || node.status().leaderId().equals(leader.name());
+    }
+
+    /**
+     * A deposed leader may not know it yet, but it has an older term than its successor, and both
+     * have each other in their logs. A member that is awaited has no log at all.
+     */
+    private static boolean isForeign(Answer.Up node, Answer.Up leader) {
+        if (follows(node, leader)
+                || !(node.clusterId().isEmpty() || leader.clusterId().isEmpty())) {
+            return false;
+        }
+        if (node.leads()) {
+            return node.status().term() == leader.status().term()
+                    || hasVote(node, leader).equals(Optional.of(false));
+        }
+        return hasVote(node, node).orElse(false)
+                && NamedMembers.newest(List.of(leader))
+                        .flatMap(members -> members.stateOf(node.name()))
+                        .equals(Optional.of(MemberState.AWAITED));
+    }
+
+    /** Whether the node votes according to the log of the witness; empty if that is unknown. */
+    private static Optional<Boolean> hasVote(Answer.Up node, Answer.Up witness) {
+        return witness.members()
+                .map(Members::addresses)
+                .filter(voters -> !node.raftAddress().isEmpty())
+                .map(voters -> voters.contains(node.raftAddress()));
+    }
+
+    /** Says which nodes form which cluster, and what to do. */
+    String text() {
+        return ("the nodes belong to %d different clusters, each of which can grant the same lock (%s):"
+                        + " stop the nodes of all but one, or correct the addresses if the clusters are meant to be separate")
+                .formatted(
+                        clusters.size(),
+                        clusters.stream().map(Split::text).collect(Collectors.joining("; ")));
+    }
+
+    private static String text(List<Answer.Up> cluster) {
+        String nodes =
+                cluster.stream()
+                        .map(node -> node.name() + " at " + node.endpoint().address())
+                        .collect(Collectors.joining(", "));
+        return nodes + id(cluster).map(id -> " in cluster " + id).orElse("");
+    }
+
+    /** Returns the id of the cluster, if any of its nodes tells it. */
+    static Optional<String> id(List<Answer.Up> cluster) {
+        return cluster.stream().map(Answer.Up::clusterId).filter(id -> !id.isEmpty()).findFirst();
+    }
+}

@@ -1,0 +1,104 @@
+package io.raftlock.server.metrics;
+
+import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response.MemberView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** How many more nodes of a cluster may fail, and what is wrong with its members. */
+public record ClusterHealth(List<MemberView> members) {
+    public ClusterHealth {
+        members = List.copyOf(members);
+    }
+
+    public int voters() {
+        return (int) voting().count();
+    }
+
+    /** Returns how many members have no vote yet: those that are awaited or catch up. */
+    public int awaited() {
+        return members.size() - voters();
+    }
+
+    /** Returns how many more voters may fail before the majority is lost. */
+    public int failureTolerance() {
+        int reachable = (int) voting().filter(MemberView::isReachable).count();
+        return Math.max(0, reachable - (voters() / 2 + 1));
+    }
+
+    /** Returns the failure tolerance when all members run and the current change is complete. */
+    public int configuredFailureTolerance() {
+        int size =
+                (int)
+                        members.stream()
+                                .filter(member -> state(member) != MemberState.LEAVING)
+                                .count();
+        return Math.max(0, (size - 1) / 2);
+    }
+
+    /**
+     * Returns a sentence for a reduced failure tolerance, and one for each disputed client address.
+     */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (failureTolerance() < configuredFailureTolerance()) {
+            warnings.add(
+                    "failure tolerance is %d instead of %d (%s)"
+                            .formatted(
+                                    failureTolerance(),
+                                    configuredFailureTolerance(),
+                                    String.join(
+                                            ", ",
+                                            members.stream()
+                                                    .flatMap(ClusterHealth::absence)
+                                                    .toList())));
+        }
+        members.stream()
+                .filter(ClusterHealth::hasAddressMismatch)
+                .map(ClusterHealth::addressMismatch)
+                .forEach(warnings::add);
+        return warnings;
+    }
+
+    /** Whether the member's own configuration has another client address than the cluster. */
+    public static boolean hasAddressMismatch(MemberView member) {
+        String recorded = member.member().addresses().client();
+        return !member.configuredClient().isEmpty()
+                && !recorded.isEmpty()
+                && !member.configuredClient().equalsIgnoreCase(recorded);
+    }
+
+    /** Describes such a mismatch, and what to do about it. */
+    public static String addressMismatch(MemberView member) {
+        return ("%1$s has the client address %2$s in its configuration, but the cluster sends clients to %3$s:"
+                        + " correct its \"members\" and restart it, or run \"raft-lock members update %1$s --client %2$s\"")
+                .formatted(
+                        member.member().addresses().id(),
+                        member.configuredClient(),
+                        member.member().addresses().client());
+    }
+
+    private static Stream<String> absence(MemberView member) {
+        String id = member.member().addresses().id();
+        return switch (state(member)) {
+            case AWAITED -> Stream.of(id + " is awaited");
+            case JOINING -> Stream.of(id + " has no vote yet");
+            case VOTER, LEAVING ->
+                    member.isReachable() ? Stream.empty() : Stream.of(id + " is unreachable");
+        };
+    }
+
+    private Stream<MemberView> voting() {
+        return members.stream()
+                .filter(
+                        member ->
+                                state(member) == MemberState.VOTER
+                                        || state(member) == MemberState.LEAVING);
+    }
+
+    private static MemberState state(MemberView member) {
+        return member.member().state();
+    }
+}

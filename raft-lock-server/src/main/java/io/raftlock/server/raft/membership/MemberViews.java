@@ -1,0 +1,80 @@
+package io.raftlock.server.raft.membership;
+
+import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Response.ClusterView;
+import io.raftlock.protocol.Response.MemberView;
+import io.raftlock.server.lock.MemberRecord;
+import io.raftlock.server.lock.Membership;
+import io.raftlock.server.lock.MembershipStep;
+import io.raftlock.server.raft.transport.PeerPings;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes the members as this node sees them. For use by any thread; nothing here blocks. */
+public final class MemberViews {
+    /** The view of a node that is not a member of a cluster. */
+    public static final ClusterView NONE = new ClusterView("", List.of());
+
+    private final String nodeId;
+    private final String clientAddress;
+    private final MemberRegistry registry;
+    private final PeerPings pings;
+
+    /**
+     * @param clientAddress of this node, by its configuration
+     */
+    public MemberViews(
+            String nodeId, String clientAddress, MemberRegistry registry, PeerPings pings) {
+        this.nodeId = nodeId;
+        this.clientAddress = clientAddress;
+        this.registry = registry;
+        this.pings = pings;
+    }
+
+    /**
+     * Returns the view.
+     *
+     * @param membership the newest that this node knows; while it is unknown, the members in the
+     *     data directory count
+     */
+    public ClusterView of(Membership membership) {
+        Enrollment own = registry.now();
+        if (!own.isMember()) {
+            return NONE;
+        }
+        Membership known = membership.isKnown() ? membership : Membership.of(own.members());
+        return new ClusterView(
+                registry.clusterId(), describe(known).stream().map(this::view).toList());
+    }
+
+    private MemberView view(Response.Member member) {
+        Optional<String> reply =
+                member.addresses().id().equals(nodeId)
+                        ? Optional.of(clientAddress)
+                        : pings.replyOf(Peers.endpoint(member.addresses().raft()));
+        return new MemberView(member, reply.isPresent(), reply.orElse(""));
+    }
+
+    /** Returns the voters, and then the members that are being added. */
+    public static List<Response.Member> describe(Membership membership) {
+        List<Response.Member> members = new ArrayList<>();
+        for (MemberRecord voter : membership.voters()) {
+            boolean leaves = membership.steps().contains(new MembershipStep.Remove(voter.id()));
+            members.add(
+                    new Response.Member(
+                            voter.addresses(), leaves ? MemberState.LEAVING : MemberState.VOTER));
+        }
+        for (MembershipStep step : membership.steps()) {
+            if (step instanceof MembershipStep.Add add) {
+                members.add(
+                        new Response.Member(
+                                add.member().addresses(),
+                                add.isAwaited() ? MemberState.AWAITED : MemberState.JOINING));
+            }
+        }
+        return members;
+    }
+}

@@ -1,0 +1,119 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Which peers answer this node, whether it leads or not. It pings each about once a second, on the
+ * connection that it keeps anyway. The answer has the client address in the peer's own
+ * configuration. For use by any thread; nothing here blocks.
+ */
+public final class PeerPings {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerPings.class);
+
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TIMEOUT_MILLIS = 3_000;
+    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Precedes the address in an answer. Older versions answer with another text. */
+    private static final String CLIENT = "client=";
+
+    private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
+
+    private record Reply(long nanos, String clientAddress) {}
+
+    private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+    private volatile String ownClientAddress = "";
+
+    PeerPings(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /** Sets the client address with which this node answers pings. */
+    public void advertise(String clientAddress) {
+        ownClientAddress = clientAddress;
+    }
+
+    /**
+     * Returns the client address in the peer's configuration, which is an empty string if its
+     * version does not tell; or nothing if the peer does not answer as a member of this cluster.
+     */
+    public Optional<String> replyOf(Endpoint peer) {
+        return Optional.ofNullable(replies.get(peer))
+                .filter(reply -> nanos.getAsLong() - reply.nanos() < SILENCE_NANOS)
+                .map(Reply::clientAddress);
+    }
+
+    /** Forgets former members. */
+    void retain(Collection<Endpoint> peers) {
+        replies.keySet().retainAll(peers);
+    }
+
+    /** Pings the peer, unless it has answered within the last second. */
+    void ping(Endpoint peer, PeerLink link) {
+        if (!link.isAccepted()) {
+            replies.remove(peer);
+            return;
+        }
+        Reply last = replies.get(peer);
+        if (last != null && nanos.getAsLong() - last.nanos() < INTERVAL_NANOS) {
+            return;
+        }
+        try {
+            link.call(
+                    PING,
+                    (answer, failure) -> {
+                        if (answer instanceof ErrorResponse reply) {
+                            answered(peer, reply);
+                        }
+                    },
+                    TIMEOUT_MILLIS);
+        } catch (RemotingException notNow) {
+            LOG.debug("{} could not be pinged", peer, notNow);
+        }
+    }
+
+    void answered(Endpoint peer, ErrorResponse reply) {
+        if (reply.getErrorCode() == 0) {
+            String text = reply.getErrorMsg();
+            String address = text.startsWith(CLIENT) ? text.substring(CLIENT.length()) : "";
+            replies.put(peer, new Reply(nanos.getAsLong(), address));
+        }
+    }
+
+    ErrorResponse ownReply() {
+        return ErrorResponse.newBuilder()
+                .setErrorCode(0)
+                .setErrorMsg(CLIENT + ownClientAddress)
+                .build();
+    }
+
+    /** Answers the pings of peers. */
+    record Processor(PeerPings pings) implements RpcProcessor<Message> {
+        @Override
+        public void handleRequest(RpcContext context, Message request) {
+            context.sendResponse(pings.ownReply());
+        }
+
+        @Override
+        public String interest() {
+            return PingRequest.class.getName();
+        }
+    }
+}
