@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ import javax.net.ssl.SSLContext;
 
 /** A cluster in this process, with all ports and with TLS. */
 public final class LocalNodes implements AutoCloseable {
-    private static final String SECRET = "only for tests";
+    static final String SECRET = "only for tests";
 
     private final Path folder = Files.createTempDirectory("local-nodes");
     private final TrialFiles files = TrialFiles.in(folder);
@@ -50,7 +51,20 @@ public final class LocalNodes implements AutoCloseable {
      * @param settings further lines of the configuration
      */
     public LocalNodes(int size, String mode, String... settings) throws Exception {
-        files.write("node", files.node(TrialFiles.TOMORROW));
+        this(
+                size,
+                files -> files.write("node", files.node(TrialFiles.TOMORROW)),
+                "mode: " + mode,
+                settings);
+    }
+
+    /**
+     * @param issuer writes node.pem and node.key
+     * @param tls a further key of tls, with its value
+     */
+    LocalNodes(int size, Consumer<TrialFiles> issuer, String tls, String... settings)
+            throws Exception {
+        issuer.accept(files);
         LoopbackPorts free = new LoopbackPorts();
         for (int node = 0; node < size; node++) {
             ports.add(
@@ -59,7 +73,7 @@ public final class LocalNodes implements AutoCloseable {
         }
         List<FutureTask<RaftLockServer>> starts =
                 IntStream.range(0, size)
-                        .mapToObj(node -> new FutureTask<>(() -> start(node, mode, settings)))
+                        .mapToObj(node -> new FutureTask<>(() -> start(node, tls, settings)))
                         .toList();
         starts.forEach(start -> new Thread(start).start());
         for (FutureTask<RaftLockServer> start : starts) {
@@ -68,7 +82,7 @@ public final class LocalNodes implements AutoCloseable {
         leader();
     }
 
-    private RaftLockServer start(int node, String mode, String... settings) throws Exception {
+    private RaftLockServer start(int node, String tls, String... settings) throws Exception {
         String yaml =
                 NodeYaml.of(
                         spec(node),
@@ -78,11 +92,23 @@ public final class LocalNodes implements AutoCloseable {
                                 "admin-secret: " + SECRET,
                                 "api-address: %s:%d"
                                         .formatted(RawCaller.HOST, port(node, Port.API)),
-                                "tls: {certificate: node.pem, key: node.key, authority: ca.pem, mode: %s}"
-                                        .formatted(mode)));
+                                "tls: {certificate: node.pem, key: node.key, authority: ca.pem, %s}"
+                                        .formatted(tls)));
+        Files.writeString(config(node), yaml);
+        return start(node);
+    }
+
+    private RaftLockServer start(int node) throws Exception {
         return RaftLockServer.start(
-                ConfigLoader.load(Files.writeString(config(node), yaml)),
+                ConfigLoader.load(config(node)),
                 (what, cause) -> failures.add(what + ": " + cause));
+    }
+
+    /** Restarts a node with what its file says now, and waits until it knows a leader. */
+    void restart(int node) throws Exception {
+        nodes.get(node).close();
+        nodes.set(node, start(node));
+        Await.until("the node serves", Patience.LONG, () -> nodes.get(node).health().isServing());
     }
 
     private NodeSpec spec(int node) {
@@ -103,7 +129,7 @@ public final class LocalNodes implements AutoCloseable {
         return files;
     }
 
-    private int leader() {
+    int leader() {
         return Await.value(
                 "a node leads",
                 Patience.LONG,
