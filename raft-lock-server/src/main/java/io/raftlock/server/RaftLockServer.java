@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -54,7 +55,7 @@ public final class RaftLockServer implements AutoCloseable {
     private final Backups backups;
     private final NodeDescription description;
     private final ServerMetrics metrics;
-    private final NodePages pages;
+    private final AdminPages pages;
     private final Exposure exposure;
     private final AdminListener admin = new AdminListener();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -65,7 +66,7 @@ public final class RaftLockServer implements AutoCloseable {
     private RaftLockServer(ServerConfig config, long stateLimitBytes, FatalHandler fatal) {
         this.config = config;
         this.stateLimitBytes = stateLimitBytes;
-        tls = config.tls().map(NodeTls::new).orElse(null);
+        tls = config.tls().map(files -> new NodeTls(files, hosts(config.self()))).orElse(null);
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
@@ -88,13 +89,25 @@ public final class RaftLockServer implements AutoCloseable {
             metrics.countHandshakes(tls::failedHandshakes);
         }
         exposure = new Exposure(config, group);
-        pages =
+        NodePages nodePages =
                 new NodePages(
                         config.nodeId(),
                         group,
                         group::diskSpace,
                         metrics,
                         () -> Exposure.of(config, group));
+        pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);
+    }
+
+    private static AdminPages withCertificates(
+            AdminPages pages, ServerMetrics metrics, NodeTls tls) {
+        CertificatePages all = new CertificatePages(pages, tls);
+        metrics.register(all);
+        return all;
+    }
+
+    private static List<String> hosts(ServerConfig.Member member) {
+        return List.of(member.raft().host(), member.client().host());
     }
 
     private TransportSecurity security() {

@@ -14,9 +14,13 @@ import io.raftlock.tls.PemFile;
 import io.raftlock.tls.Reloaded;
 import io.raftlock.tls.TlsClient;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -33,6 +37,7 @@ import javax.net.ssl.SSLException;
  * seconds; connections that are open stay so.
  */
 public final class NodeTls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final long LOOK_SECONDS = 2;
 
     /** For callers, who may be many at once after a failover. */
@@ -51,9 +56,13 @@ public final class NodeTls implements AutoCloseable {
             SslContext admin,
             SslContext nodes,
             TlsClient toNodes,
-            TlsClient anonymous) {}
+            TlsClient anonymous,
+            X509Certificate certificate,
+            Validity ca) {}
 
     private final Tls settings;
+    private final List<String> hosts;
+    private final ExpiryLog expiry = new ExpiryLog();
     private final Reloaded<Contexts> contexts;
     private final HandshakeLog log = new HandshakeLog();
     private final ExecutorService threads = pool(THREADS, "tls");
@@ -70,18 +79,65 @@ public final class NodeTls implements AutoCloseable {
      * @throws ConfigException if one cannot be used
      */
     public NodeTls(Tls settings) {
+        this(settings, List.of());
+    }
+
+    /**
+     * Reads the files.
+     *
+     * @param hosts by which others connect to this node
+     * @throws ConfigException if a file cannot be used
+     */
+    public NodeTls(Tls settings, List<String> hosts) {
         this.settings = settings;
+        this.hosts = hosts.stream().distinct().toList();
         try {
             contexts =
                     new Reloaded<>(
                             List.of(settings.certificate(), settings.key(), settings.authority()),
-                            () -> read(settings));
+                            () -> read(settings),
+                            this::renew);
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException("tls", String.valueOf(wrong.getMessage()));
         }
+        // Only a warning: clients may all come by another name, and a single node has no peers.
+        X509Certificate certificate = contexts.get().certificate();
+        this.hosts.stream()
+                .filter(host -> !PeerCertificate.isFor(certificate, host))
+                .forEach(host -> LOG.warn("{}", notFor(certificate, host)));
         ScheduledFuture<?> unused =
-                looks.scheduleWithFixedDelay(
-                        contexts::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+                looks.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Takes changed files into use, and warns of expiry. */
+    synchronized void look() {
+        contexts.look();
+        expiry.check(status(), Instant.now());
+    }
+
+    /** Reads changed files, whose certificate must not lose a host of this node. */
+    private Contexts renew(Contexts inUse) {
+        Contexts renewed = read(settings);
+        for (String host : hosts) {
+            if (PeerCertificate.isFor(inUse.certificate(), host)
+                    && !PeerCertificate.isFor(renewed.certificate(), host)) {
+                throw new IllegalArgumentException(notFor(renewed.certificate(), host));
+            }
+        }
+        return renewed;
+    }
+
+    private String notFor(X509Certificate certificate, String host) {
+        return ("the certificate in %s is for %s, not for %s, which is this node's host in"
+                        + " \"members\": issue one with that subject alternative name")
+                .formatted(settings.certificate(), PeerCertificate.hosts(certificate), host);
+    }
+
+    /** Returns the state of the certificates in use. For any thread. */
+    public CertificateStatus status() {
+        Contexts inUse = contexts.get();
+        return new CertificateStatus(
+                Validity.of(inUse.certificate()), inUse.ca(), contexts.isRefused());
     }
 
     private static ExecutorService pool(int count, String name) {
@@ -103,7 +159,8 @@ public final class NodeTls implements AutoCloseable {
 
     private static Contexts read(Tls settings) {
         Identity identity = Identity.read(settings.certificate(), settings.key());
-        PeerTrust trust = PeerTrust.of(new PemFile(settings.authority()).certificates());
+        List<X509Certificate> authorities = new PemFile(settings.authority()).certificates();
+        PeerTrust trust = PeerTrust.of(authorities);
         PeerTrust nodeTrust = trust.forNodes();
         try {
             nodeTrust.checkClientTrusted(
@@ -124,7 +181,9 @@ public final class NodeTls implements AutoCloseable {
                     server(identity, trust, ClientAuth.NONE),
                     server(identity, nodeTrust, ClientAuth.REQUIRE),
                     new TlsClient(trust, identity),
-                    new TlsClient(trust, null));
+                    new TlsClient(trust, null),
+                    identity.chain().get(0),
+                    Validity.ofIssuers(identity.chain(), authorities));
         } catch (SSLException unusable) {
             throw new IllegalArgumentException(
                     "TLS cannot be used: " + unusable.getMessage(), unusable);

@@ -3,6 +3,7 @@ package io.raftlock.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
@@ -65,7 +66,7 @@ class ResumptionTest {
                     .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> ask(nodes, Port.API, client)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> ask(nodes, Port.RAFT, node)).isInstanceOf(IOException.class);
-            assertThat(open.ask(RawCaller.HELLO)).isInstanceOf(Response.class);
+            assertThat(open.ask(new Request.Status())).isInstanceOf(Response.NodeStatus.class);
             return true;
         }
     }

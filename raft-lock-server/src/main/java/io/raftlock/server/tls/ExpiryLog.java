@@ -1,0 +1,26 @@
+package io.raftlock.server.tls;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Warns of expiring certificates at once, and then daily. For one thread at a time. */
+final class ExpiryLog {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryLog.class);
+    private static final Duration REPEAT = Duration.ofDays(1);
+
+    private List<String> logged = List.of();
+    private Instant due = Instant.MIN;
+
+    void check(CertificateStatus status, Instant now) {
+        List<String> warnings = status.expiryWarnings(now);
+        if (!warnings.equals(logged) || !now.isBefore(due)) {
+            warnings.forEach(warning -> LOG.warn("{}: renew it (docs/security.md)", warning));
+            logged = warnings;
+            due = now.plus(REPEAT);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftlock.server.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The period in which a certificate is valid. */
+public record Validity(Instant from, Instant until) {
+    private static final Duration LONGEST_NOTICE = Duration.ofDays(30);
+
+    /** Automatic renewal is usually due when a third of the lifetime is left: warn after that. */
+    private static final int NOTICES_PER_LIFETIME = 5;
+
+    private static final Comparator<Validity> BY_EXPIRY = Comparator.comparing(Validity::until);
+
+    static Validity of(X509Certificate certificate) {
+        return new Validity(
+                certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    }
+
+    /**
+     * Returns that of the CA that expires first, from the issuer of the chain's first certificate
+     * up to a trusted one. Other trusted CAs, such as one that is being retired, do not count.
+     */
+    static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trusted) {
+        List<Validity> path = new ArrayList<>();
+        X509Certificate current = chain.get(0);
+        for (int step = 0; step < chain.size(); step++) {
+            Optional<X509Certificate> anchor = issuer(current, trusted);
+            Optional<X509Certificate> next = anchor.isPresent() ? anchor : issuer(current, chain);
+            next.map(Validity::of).ifPresent(path::add);
+            if (anchor.isPresent() || next.isEmpty()) {
+                break;
+            }
+            current = next.get();
+        }
+        // A certificate may be trusted itself, without its issuer.
+        return path.isEmpty() ? of(current) : Collections.min(path, BY_EXPIRY);
+    }
+
+    /** A CA that was renewed with its key has several certificates: the last to expire counts. */
+    private static Optional<X509Certificate> issuer(
+            X509Certificate certificate, List<X509Certificate> candidates) {
+        return candidates.stream()
+                .filter(candidate -> hasSigned(candidate, certificate))
+                .max(Comparator.comparing(Validity::of, BY_EXPIRY));
+    }
+
+    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException anotherKey) {
+            return false;
+        }
+    }
+
+    /** Whether less than a fifth of the lifetime and less than 30 days are left, or nothing. */
+    public boolean isExpiring(Instant now) {
+        Duration share = Duration.between(from, until).dividedBy(NOTICES_PER_LIFETIME);
+        return now.isAfter(until.minus(Collections.min(List.of(share, LONGEST_NOTICE))));
+    }
+
+    /** Returns a sentence about the named certificate if it is expiring. */
+    Optional<String> warning(String name, Instant now) {
+        return isExpiring(now)
+                ? Optional.of(
+                        "%s %s at %s"
+                                .formatted(name, now.isAfter(until) ? "expired" : "expires", until))
+                : Optional.empty();
+    }
+}
