@@ -211,3 +211,176 @@ tests:
           - exp_labels: {severity: info, job: locks}
             exp_annotations:
               summary: The nodes of locks run different versions, so finish the upgrade.
+
+  # An election at 10 minutes, a cluster with another name, and one in another namespace give no alert.
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x10 0x9 1x20}
+      - {series: 'raftlock_leading{job="locks", instance="n2"}', values: 0x9 1x30}
+      - {series: 'raftlock_leading{job="locks", instance="n3"}', values: 1x40}
+      - {series: 'raftlock_leading{job="locks", instance="n1", namespace="other"}', values: 1x40}
+      - {series: 'raftlock_cluster{job="locks", instance="n1", cluster_name="main", cluster_id="a"}', values: 1x40}
+      - {series: 'raftlock_cluster{job="locks", instance="n2", cluster_name="main", cluster_id="a"}', values: 1x40}
+      - {series: 'raftlock_cluster{job="locks", instance="n3", cluster_name="other", cluster_id="b"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockSeveralLeaders, eval_time: 10m, exp_alerts: []}
+      - {alertname: RaftLockSeveralLeaders, eval_time: 11m, exp_alerts: []}
+      - {alertname: RaftLockSeveralLeaders, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSeveralLeaders
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks, cluster_name: main}
+            exp_annotations:
+              summary: locks has more than one leader and may grant a lock twice, so run raft-lock status and stop all but one cluster.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_cluster{job="locks", instance="n1", cluster_name="main", cluster_id="a"}', values: 1x20 stale}
+      - {series: 'raftlock_cluster{job="locks", instance="n1", cluster_name="main", cluster_id="b"}', values: _x21 1x20}
+      - {series: 'raftlock_cluster{job="locks", instance="n2", cluster_name="main", cluster_id="a"}', values: 1x40}
+      - {series: 'raftlock_cluster{job="locks", instance="n3", cluster_name="other", cluster_id="c"}', values: 1x40}
+      - {series: 'raftlock_cluster{job="locks", instance="n1", cluster_name="main", cluster_id="d", namespace="other"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockSeveralClusters, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSeveralClusters
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks, cluster_name: main}
+            exp_annotations:
+              summary: The nodes of locks belong to different clusters, so run raft-lock status and stop all but one cluster.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_failure_tolerance{job="locks", instance="n1"}', values: 1x20 0x20}
+      - {series: 'raftlock_configured_failure_tolerance{job="locks", instance="n1"}', values: 1x40}
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
+      - {series: 'raftlock_failure_tolerance{job="locks", instance="n2"}', values: 0x40}
+      - {series: 'raftlock_configured_failure_tolerance{job="locks", instance="n2"}', values: 1x40}
+      - {series: 'raftlock_leading{job="locks", instance="n2"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: RaftLockFailureToleranceLow, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockFailureToleranceLow
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: locks tolerates fewer failures than it should, so bring back the members that raft-lock status names.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_awaited_members{job="locks", instance="n1"}', values: 0x10 1x30}
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockMemberAwaited, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockMemberAwaited
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: A member of locks still has no vote, so start it with an empty data directory or remove it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_peer_reachable{job="locks", instance="n1", peer="n5"}', values: 0x15 stale}
+      - {series: 'raftlock_peer_reachable{job="locks", instance="n2", peer="n5"}', values: _x16 0x25}
+    alert_rule_test:
+      - {alertname: RaftLockVoterDead, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockVoterDead
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks, peer: n5}
+            exp_annotations:
+              summary: n5 of locks has been down for half an hour but still counts as a voter, so start it or run raft-lock members remove.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_voters{job="locks", instance="n1"}', values: 2x40}
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
+      - {series: 'raftlock_term{job="locks", instance="n1"}', values: 3x40}
+      - {series: 'raftlock_term{job="locks", instance="n2"}', values: 3x20 stale}
+    alert_rule_test:
+      - {alertname: RaftLockTargetMissing, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockTargetMissing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: Prometheus scrapes fewer nodes of locks than it has voters, so look for a node or a target that is gone.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_client_address_mismatches{job="locks", instance="n1"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: RaftLockClientAddressMismatch, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockClientAddressMismatch
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks}
+            exp_annotations:
+              summary: A node of locks disagrees with the cluster about its client address, so correct the one that raft-lock status names.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_tls_certificate_expiring{job="locks", instance="n1", certificate="node"}', values: 0x20 1x20}
+      - {series: 'raftlock_tls_certificate_expiry_timestamp_seconds{job="locks", instance="n1", certificate="node"}', values: 86400x40}
+    alert_rule_test:
+      - {alertname: RaftLockCertificateExpiring, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockCertificateExpiring
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1, certificate: node}
+            exp_annotations:
+              summary: The node certificate of n1 expires soon, so renew it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_tls_certificate_expiry_timestamp_seconds{job="locks", instance="n1", certificate="ca"}', values: 1800x40}
+    alert_rule_test:
+      - {alertname: RaftLockCertificateExpired, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockCertificateExpired
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks, instance: n1, certificate: ca}
+            exp_annotations:
+              summary: The ca certificate of n1 has expired and new connections fail, so renew it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_tls_renewal_refused{job="locks", instance="n1"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: RaftLockCertificateRefused, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockCertificateRefused
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 refuses its renewed certificate and keeps the old one, so read the reason in its log.
+
+  # Older versions do not name their cluster.
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
+      - {series: 'raftlock_leading{job="locks", instance="n2"}', values: 0x20 1x20}
+    alert_rule_test:
+      - {alertname: RaftLockSeveralLeaders, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockSeveralLeaders
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks}
+            exp_annotations:
+              summary: locks has more than one leader and may grant a lock twice, so run raft-lock status and stop all but one cluster.
+
+  # The targets vanish, as pods do.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="locks", instance="n1"}', values: 1x20 stale}
+      - {series: 'raftlock_term{job="locks", instance="n1"}', values: 3x20 stale}
+      - {series: 'up{job="locks", instance="n1", namespace="other"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RaftLockClusterDown, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockClusterDown
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks}
+            exp_annotations:
+              summary: No node of locks answers Prometheus, so check their processes and the network.

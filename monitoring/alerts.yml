@@ -1,50 +1,103 @@
-# Alert rules for Prometheus. Each cluster is a scrape job of its own; see docs/monitoring.md.
+# Alert rules for Prometheus. Each cluster has a scrape job or a namespace of its own; see docs/monitoring.md.
 groups:
   - name: raft-lock
     rules:
       - alert: RaftLockNoLeader
-        expr: max by (job) (raftlock_leading) == 0
+        expr: max by (job, namespace) (raftlock_leading) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} has no leader and grants no locks, so bring back a majority of its nodes."
 
       - alert: RaftLockClusterDown
-        expr: max by (job) (up) == 0 and on (job) max_over_time(raftlock_term[1d])
+        expr: max by (job, namespace) (max_over_time(raftlock_term[1d])) unless on (job, namespace) up == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "No node of {{ $labels.job }} answers Prometheus, so check their processes and the network."
 
+      - alert: RaftLockSeveralLeaders
+        expr: >-
+          count by (job, namespace, cluster_name) (
+            (raftlock_leading == 1) * on (job, namespace, instance) group_left (cluster_name) raftlock_cluster
+            or on (job, namespace, instance) raftlock_leading == 1
+          ) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has more than one leader and may grant a lock twice, so run raft-lock status and stop all but one cluster."
+
+      - alert: RaftLockSeveralClusters
+        expr: count by (job, namespace, cluster_name) (count by (job, namespace, cluster_name, cluster_id) (raftlock_cluster)) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.job }} belong to different clusters, so run raft-lock status and stop all but one cluster."
+
       - alert: RaftLockPeerUnreachable
-        expr: min by (job, peer) (raftlock_peer_reachable) == 0
+        expr: min by (job, namespace, peer) (raftlock_peer_reachable) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "The leader of {{ $labels.job }} does not reach {{ $labels.peer }}, so start or replace that node before another fails."
 
+      - alert: RaftLockFailureToleranceLow
+        expr: max by (job, namespace) (raftlock_failure_tolerance < raftlock_configured_failure_tolerance and raftlock_leading == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} tolerates fewer failures than it should, so bring back the members that raft-lock status names."
+
+      - alert: RaftLockMemberAwaited
+        expr: max by (job, namespace) (raftlock_awaited_members and raftlock_leading == 1) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} still has no vote, so start it with an empty data directory or remove it."
+
+      - alert: RaftLockVoterDead
+        expr: max by (job, namespace, peer) (max_over_time(raftlock_peer_reachable[2m])) == 0
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.peer }} of {{ $labels.job }} has been down for half an hour but still counts as a voter, so start it or run raft-lock members remove."
+
+      - alert: RaftLockTargetMissing
+        expr: max by (job, namespace) (raftlock_voters and raftlock_leading == 1) > count by (job, namespace) (raftlock_term)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus scrapes fewer nodes of {{ $labels.job }} than it has voters, so look for a node or a target that is gone."
+
+      - alert: RaftLockClientAddressMismatch
+        expr: max by (job, namespace) (raftlock_client_address_mismatches) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A node of {{ $labels.job }} disagrees with the cluster about its client address, so correct the one that raft-lock status names."
+
       - alert: RaftLockNodeBehind
-        expr: raftlock_applied_index < on (job) group_left max by (job) (raftlock_applied_index offset 2m)
+        expr: raftlock_applied_index < on (job, namespace) group_left max by (job, namespace) (raftlock_applied_index offset 2m)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is more than two minutes behind the others, so check its disk and its network."
 
       - alert: RaftLockFrequentElections
-        expr: max by (job) (increase(raftlock_elections_total[15m])) > 5
+        expr: max by (job, namespace) (increase(raftlock_elections_total[15m])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has had more than five elections in 15 minutes, so look for long pauses, slow disks and packet loss."
 
       - alert: RaftLockSlowDisk
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(raftlock_log_sync_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(raftlock_log_sync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "More than 1 % of the log syncs of {{ $labels.instance }} take over 100 ms, so give it a disk of its own."
 
       - alert: RaftLockSlowCommits
-        expr: histogram_quantile(0.99, sum by (job, le) (rate(raftlock_commit_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (job, namespace, le) (rate(raftlock_commit_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -78,34 +131,54 @@ groups:
           summary: "{{ $labels.instance }} applies entries but has taken no snapshot for an hour, so check snapshot.interval and its log."
 
       - alert: RaftLockOverloaded
-        expr: sum by (job) (rate(raftlock_refused_busy_total[2m])) > 1
+        expr: sum by (job, namespace) (rate(raftlock_refused_busy_total[2m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} keeps refusing requests as BUSY, so find the client that floods it or give the leader more resources."
 
       - alert: RaftLockSessionsExpire
-        expr: sum by (job) (increase(raftlock_sessions_ended_total{reason="expired"}[10m])) > 3
+        expr: sum by (job, namespace) (increase(raftlock_sessions_ended_total{reason="expired"}[10m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "More than three sessions of {{ $labels.job }} have expired in 10 minutes, so look for clients that crash, pause or are cut off."
 
       - alert: RaftLockLongQueue
-        expr: max by (job) (raftlock_longest_queue and raftlock_leading == 1) > 100
+        expr: max by (job, namespace) (raftlock_longest_queue and raftlock_leading == 1) > 100
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "More than 100 callers wait for one lock of {{ $labels.job }}, so find its holder with raft-lock graph."
 
       - alert: RaftLockSlowAcquires
-        expr: histogram_quantile(0.99, sum by (job, le) (rate(raftlock_acquire_seconds_bucket[5m]))) > 10
+        expr: histogram_quantile(0.99, sum by (job, namespace, le) (rate(raftlock_acquire_seconds_bucket[5m]))) > 10
         for: 10m
         labels: {severity: info}
         annotations:
           summary: "More than 1 % of the acquires of {{ $labels.job }} wait over 10 s, so look for locks that are held too long."
 
+      - alert: RaftLockCertificateExpiring
+        expr: raftlock_tls_certificate_expiring == 1 and raftlock_tls_certificate_expiry_timestamp_seconds > time()
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon, so renew it."
+
+      - alert: RaftLockCertificateExpired
+        expr: raftlock_tls_certificate_expiry_timestamp_seconds <= time()
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired and new connections fail, so renew it."
+
+      - alert: RaftLockCertificateRefused
+        expr: raftlock_tls_renewal_refused == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses its renewed certificate and keeps the old one, so read the reason in its log."
+
       - alert: RaftLockMixedVersions
-        expr: count by (job) (count by (job, version) (raftlock_version)) > 1
+        expr: count by (job, namespace) (count by (job, namespace, version) (raftlock_version)) > 1
         for: 30m
         labels: {severity: info}
         annotations:

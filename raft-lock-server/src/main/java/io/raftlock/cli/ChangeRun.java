@@ -39,6 +39,8 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
             StatusReport now = probe.ask(endpoints);
             Optional<NamedMembers> members = now.membership().named();
             if (members.filter(each -> goal.isReached(each, begunVersion)).isPresent()) {
+                now.health()
+                        .ifPresent(health -> health.addressMismatches().forEach(progress::last));
                 print("done", goal.outcome(members.get()));
                 return ExitCode.OK;
             }

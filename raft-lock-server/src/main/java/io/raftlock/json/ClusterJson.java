@@ -2,6 +2,7 @@ package io.raftlock.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
@@ -15,14 +16,23 @@ public final class ClusterJson {
 
     public static ArrayNode members(List<Response.Member> members) {
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
-        for (Response.Member member : members) {
-            json.addObject()
-                    .put("id", member.addresses().id())
-                    .put("raft", member.addresses().raft())
-                    .put("client", member.addresses().client())
-                    .put("state", member.state().name());
-        }
+        members.forEach(member -> add(json, member));
         return json;
+    }
+
+    /** Returns the members, each with whether the node that saw them reaches it. */
+    public static ArrayNode memberViews(List<Response.MemberView> members) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        members.forEach(view -> add(json, view.member()).put("reachable", view.isReachable()));
+        return json;
+    }
+
+    private static ObjectNode add(ArrayNode json, Response.Member member) {
+        return json.addObject()
+                .put("id", member.addresses().id())
+                .put("raft", member.addresses().raft())
+                .put("client", member.addresses().client())
+                .put("state", member.state().name());
     }
 
     public static ArrayNode rights(List<Right> rights) {

@@ -10,6 +10,7 @@ import io.raftlock.server.config.AdminSecret;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.Membership;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.net.Administration;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.raft.group.RaftGroup;
@@ -56,6 +57,16 @@ final class Administrator implements Administration {
     private void transfer(String memberId, Consumer<Response> answer) {
         if (!group.isLeading()) {
             answer.accept(new Response.NotLeader(""));
+            return;
+        }
+        Optional<String> mismatch =
+                group.view().members().stream()
+                        .filter(member -> member.member().addresses().id().equals(memberId))
+                        .filter(ClusterHealth::hasAddressMismatch)
+                        .map(ClusterHealth::addressMismatch)
+                        .findFirst();
+        if (mismatch.isPresent()) {
+            answer.accept(new Response.Refused(ErrorCode.CHANGE_REFUSED, mismatch.get()));
             return;
         }
         group.transferLeadership(

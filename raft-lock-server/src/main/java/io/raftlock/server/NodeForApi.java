@@ -32,10 +32,10 @@ record NodeForApi(
     }
 
     @Override
-    public CompletableFuture<Response.Membership> membership() {
+    public CompletableFuture<Response.ClusterView> cluster() {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        administration.handle(new Request.DescribeMembership(), answer::complete);
-        return answer.thenApply(Response.Membership.class::cast);
+        administration.handle(new Request.DescribeCluster(), answer::complete);
+        return answer.thenApply(Response.ClusterView.class::cast);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.raftlock.server;
 
+import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.admin.AdminPages;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.raft.storage.DiskSpace;
 
@@ -14,6 +16,7 @@ final class NodePages implements AdminPages {
     private final String nodeId;
     private final ReplicatedLog log;
     private final Supplier<DiskSpace> disk;
+    private final Supplier<ClusterView> view;
     private final ServerMetrics metrics;
     private final Supplier<Optional<String>> exposure;
 
@@ -24,12 +27,14 @@ final class NodePages implements AdminPages {
             String nodeId,
             ReplicatedLog log,
             Supplier<DiskSpace> disk,
+            Supplier<ClusterView> view,
             ServerMetrics metrics,
             Supplier<Optional<String>> exposure) {
         this.exposure = exposure;
         this.nodeId = nodeId;
         this.log = log;
         this.disk = disk;
+        this.view = view;
         this.metrics = metrics;
     }
 
@@ -52,11 +57,14 @@ final class NodePages implements AdminPages {
 
     private Health serving(String text) {
         DiskSpace space = disk.get();
-        String disk =
-                space.isLow()
-                        ? "; degraded: disk space is low, %s free".formatted(space.free())
-                        : "";
-        return new Health(
-                true, text + disk + exposure.get().map(each -> "; insecure: " + each).orElse(""));
+        StringBuilder line = new StringBuilder(text);
+        if (space.isLow()) {
+            line.append("; degraded: disk space is low, %s free".formatted(space.free()));
+        }
+        for (String warning : new ClusterHealth(view.get().members()).warnings()) {
+            line.append("; degraded: ").append(warning);
+        }
+        exposure.get().ifPresent(each -> line.append("; insecure: ").append(each));
+        return new Health(true, line.toString());
     }
 }

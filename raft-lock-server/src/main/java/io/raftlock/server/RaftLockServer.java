@@ -84,6 +84,7 @@ public final class RaftLockServer implements AutoCloseable {
                         listener::acceptedConnections,
                         listener::refusedBusy);
         metrics.watch(group.metrics());
+        metrics.watchMembers(config.cluster(), group::view);
         metrics.showStateLimit(stateLimitBytes);
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
@@ -94,6 +95,7 @@ public final class RaftLockServer implements AutoCloseable {
                         config.nodeId(),
                         group,
                         group::diskSpace,
+                        group::view,
                         metrics,
                         () -> Exposure.of(config, group));
         pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);

@@ -272,4 +272,32 @@ class StatusReportTest {
                 Optional.empty(),
                 Optional.empty());
     }
+
+    @Test
+    void aReducedFailureToleranceIsShownAsTheLeaderSeesIt() {
+        Answer.Up leader = (Answer.Up) up(N1, "LEADER", 3, "n1", 5, "aa", 0);
+        Response.ClusterView view =
+                new Response.ClusterView(
+                        "id",
+                        List.of(
+                                new Response.MemberView(member(N1, MemberState.VOTER), true, ""),
+                                new Response.MemberView(
+                                        member(N2, MemberState.VOTER), true, "127.0.0.1:9"),
+                                new Response.MemberView(member(N3, MemberState.VOTER), false, "")));
+        StatusReport report =
+                report(
+                        new Answer.Up(
+                                N1,
+                                leader.status(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(view)));
+        assertThat(StatusText.render(report))
+                .contains("degraded: failure tolerance is 0 instead of 1 (n3 is unreachable)")
+                .last()
+                .asString()
+                .startsWith("degraded: n2 has the client address 127.0.0.1:9");
+        assertThat(StatusJson.render(report, Map.of()).get("configuredFailureTolerance").asInt())
+                .isOne();
+    }
 }

@@ -14,7 +14,8 @@ public interface ApiNode {
     /** Returns the client address of another member, or an empty text if it is unknown. */
     String addressOfOther(String memberId);
 
-    CompletableFuture<Response.Membership> membership();
+    /** Returns the id of the cluster, and which of its members this node reaches. */
+    CompletableFuture<Response.ClusterView> cluster();
 
     /** Returns what the node has measured since that time of day. */
     Activity activity(long afterMillis);

@@ -7,6 +7,7 @@ import io.raftlock.json.ClusterJson;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.metrics.ClusterHealth;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,21 +33,28 @@ final class NodeEndpoints {
     List<Endpoint> all() {
         return List.of(
                 Endpoint.get(
-                        "/v1/cluster",
-                        call -> node.membership().thenApplyAsync(this::cluster, loop)),
+                        "/v1/cluster", call -> node.cluster().thenApplyAsync(this::cluster, loop)),
                 Endpoint.get("/v1/activity", this::activity, "after"));
     }
 
-    private ObjectNode cluster(Response.Membership membership) {
+    private ObjectNode cluster(Response.ClusterView view) {
         Leadership leadership = node.leadership();
-        return Replies.object()
-                .put("name", config.cluster())
-                .put("node", config.nodeId())
-                .put("role", leadership.role())
-                .put("term", leadership.term())
-                .put("leader", leadership.leaderId().isEmpty() ? null : leadership.leaderId())
-                .put("hasAdminSecret", config.adminSecret().isPresent())
-                .set("members", ClusterJson.members(membership.members()));
+        ClusterHealth health = new ClusterHealth(view.members());
+        ObjectNode json =
+                Replies.object()
+                        .put("name", config.cluster())
+                        .put("clusterId", view.clusterId().isEmpty() ? null : view.clusterId())
+                        .put("node", config.nodeId())
+                        .put("role", leadership.role())
+                        .put("term", leadership.term())
+                        .put(
+                                "leader",
+                                leadership.leaderId().isEmpty() ? null : leadership.leaderId())
+                        .put("hasAdminSecret", config.adminSecret().isPresent())
+                        .put("failureTolerance", health.failureTolerance())
+                        .put("configuredFailureTolerance", health.configuredFailureTolerance());
+        health.warnings().forEach(json.putArray("warnings")::add);
+        return json.set("members", ClusterJson.memberViews(view.members()));
     }
 
     private CompletableFuture<ObjectNode> activity(Call call) {

@@ -66,6 +66,22 @@ public record Membership(
         return new Membership(version, last, voters, replacements);
     }
 
+    /** Returns the additions at the head of the steps, which may be carried out in any order. */
+    public List<MembershipStep.Add> nextAdditions() {
+        return steps.stream()
+                .takeWhile(MembershipStep.Add.class::isInstance)
+                .map(MembershipStep.Add.class::cast)
+                .toList();
+    }
+
+    /** Returns the membership with that step moved to the front. */
+    public Membership withFirst(MembershipStep step) {
+        List<MembershipStep> reordered = new ArrayList<>(steps);
+        reordered.remove(step);
+        reordered.add(0, step);
+        return withSteps(reordered);
+    }
+
     /** Returns the membership after its first step. */
     public Membership afterNext() {
         List<MemberRecord> changed = new ArrayList<>(voters);

@@ -55,11 +55,16 @@ public record ClusterHealth(List<MemberView> members) {
                                                     .flatMap(ClusterHealth::absence)
                                                     .toList())));
         }
-        members.stream()
+        warnings.addAll(addressMismatches());
+        return warnings;
+    }
+
+    /** Returns a sentence for each disputed client address. */
+    public List<String> addressMismatches() {
+        return members.stream()
                 .filter(ClusterHealth::hasAddressMismatch)
                 .map(ClusterHealth::addressMismatch)
-                .forEach(warnings::add);
-        return warnings;
+                .toList();
     }
 
     /** Whether the member's own configuration has another client address than the cluster. */

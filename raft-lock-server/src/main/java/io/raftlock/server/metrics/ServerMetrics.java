@@ -15,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node. Counted on the apply thread, read by any thread. */
@@ -182,6 +184,13 @@ public final class ServerMetrics implements AutoCloseable {
     /** Adds the metrics of another part of the node. */
     public void register(MeterBinder metrics) {
         metrics.bindTo(registry);
+    }
+
+    /** Adds the metrics of the members of the cluster with that name. */
+    public void watchMembers(String cluster, Supplier<ClusterView> view) {
+        MemberMetrics members = new MemberMetrics(cluster, view);
+        register(members);
+        collect(members::cluster);
     }
 
     /** Adds the metrics of the Raft group. */

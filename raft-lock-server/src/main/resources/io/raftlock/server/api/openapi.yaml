@@ -499,9 +499,11 @@ components:
         raft: {type: string}
         client: {type: string}
         state: {type: string, enum: [VOTER, AWAITED, JOINING, LEAVING]}
+        reachable: {type: boolean, description: "Whether it answers this node"}
     Cluster:
       type: object
-      required: [name, node, role, term, leader, members, hasAdminSecret]
+      required:
+        [name, clusterId, node, role, term, leader, members, hasAdminSecret, failureTolerance, configuredFailureTolerance, warnings]
       properties:
         name: {type: string}
         node: {type: string, description: "Id of the node that answers"}
@@ -510,6 +512,10 @@ components:
         leader: {type: [string, "null"]}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
         hasAdminSecret: {type: boolean}
+        clusterId: {type: [string, "null"], description: "Random id of the cluster; null until the node is a member"}
+        failureTolerance: {type: integer, description: "How many more voters may fail, as this node sees it"}
+        configuredFailureTolerance: {type: integer, description: "The same when all members run and vote"}
+        warnings: {type: array, items: {type: string}}
     Activity:
       type: object
       required: [version, nowMillis, peers, samples]

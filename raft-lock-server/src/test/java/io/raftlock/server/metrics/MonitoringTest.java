@@ -2,6 +2,7 @@ package io.raftlock.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,8 +106,12 @@ class MonitoringTest {
     void aNodeHasEachMetricThatAlertsAndDashboardName() throws IOException {
         System.gc();
         Await.until("a pause is counted", Patience.LONG, () -> scrape().contains("jvm_gc_pause"));
+        // These nodes have no certificates.
         assertThat(names(scrape()))
-                .containsAll(names(Files.readString(ALERTS) + Files.readString(DASHBOARD)));
+                .containsAll(
+                        names(Files.readString(ALERTS) + Files.readString(DASHBOARD)).stream()
+                                .filter(name -> !name.startsWith("raftlock_tls_"))
+                                .toList());
     }
 
     @Test
@@ -197,7 +203,7 @@ class MonitoringTest {
     }
 
     @Test
-    void aLostLeaderShowsAsAnElectionAndAnUnreachablePeer() {
+    void aLostLeaderShowsAsAnElectionAndAnUnreachablePeer() throws IOException {
         String lost = cluster.leader();
         String survivor = cluster.follower();
         String reachable = "peer_reachable{peer=\"" + lost + "\"}";
@@ -208,7 +214,34 @@ class MonitoringTest {
         awaitAtLeader(reachable, 0);
         awaitSum("has_leader", 2);
         assertThat(of(survivor, "elections_total")).isGreaterThan(elections);
+        awaitSum("failure_tolerance", 0);
+        awaitSum("configured_failure_tolerance", 2);
+        awaitSum("voters", 6);
+        awaitSum("awaited_members", 0);
+        String warning = "failure tolerance is 0 instead of 1 (" + lost + " is unreachable)";
+        for (String node : cluster.running()) {
+            Await.until(
+                    node + " serves, and says that it is degraded",
+                    Patience.LONG,
+                    () ->
+                            AdminPage.read(cluster.adminAddress(node), "/health")
+                                    .filter(text -> text.contains("; degraded: " + warning))
+                                    .isPresent());
+            JsonNode json =
+                    new ObjectMapper()
+                            .readTree(
+                                    AdminPage.read(
+                                                    URI.create(cluster.apiUrl(node)).getAuthority(),
+                                                    "/v1/cluster")
+                                            .orElseThrow());
+            assertThat(json.get("members"))
+                    .filteredOn(member -> member.get("id").asText().equals(lost))
+                    .singleElement()
+                    .matches(member -> !member.get("reachable").asBoolean(true));
+            assertThat(scrape()).contains("cluster_id=\"" + json.get("clusterId").asText() + "\"");
+        }
         cluster.start();
+        awaitSum("failure_tolerance", 3);
         awaitAtLeader(reachable, 1);
         assertThat(of(lost, "snapshot_age_seconds")).isBetween(0.0, 3600.0);
     }

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.group;
 
 import com.alipay.sofa.jraft.Node;
 
+import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Membership;
@@ -12,6 +13,7 @@ import io.raftlock.server.raft.membership.MembershipChanger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,7 +22,8 @@ record ChangedGroup(
         Proposer proposer,
         ReplicatedState state,
         GroupLeadership leadership,
-        Supplier<Node> running)
+        Supplier<Node> running,
+        Supplier<Response.ClusterView> view)
         implements MembershipChanger.Group {
     private static final Logger LOG = LoggerFactory.getLogger(ChangedGroup.class);
 
@@ -54,5 +57,19 @@ record ChangedGroup(
         if (!leadership.transfer(Polling.deadlineIn(LeadershipTransfer.TIMEOUT))) {
             LOG.warn("No other member has taken leadership yet");
         }
+    }
+
+    @Override
+    public void transferLeadership(String memberId) {
+        leadership.requestTransfer(
+                memberId,
+                failure ->
+                        failure.ifPresent(
+                                why -> LOG.warn("Leadership was not transferred: {}", why)));
+    }
+
+    @Override
+    public List<Response.MemberView> members() {
+        return view.get().members();
     }
 }

@@ -136,7 +136,9 @@ public final class RaftGroup implements ReplicatedLog {
         try {
             Engine.prepareStorage();
             Joining member =
-                    members.open(new ChangedGroup(proposer, state, leadership, this::running));
+                    members.open(
+                            new ChangedGroup(
+                                    proposer, state, leadership, this::running, this::view));
             TransportSettings transport =
                     TransportSettings.of(
                             settings.self().peer().getEndpoint(),

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a change of the membership leads to. A pure function of the membership and of which voters
@@ -46,9 +48,13 @@ sealed interface ChangePlan {
         if (change instanceof MembershipChange.Remove remove) {
             return remove(now, remove.id(), alive);
         }
-        ChangePlan underWay = underWay(now, change);
-        if (underWay != null) {
-            return underWay;
+        if (additions(now).anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
+            return new Nothing();
+        }
+        if (isBusy(now)) {
+            return new Refusal(
+                    "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
+                            .formatted(describe(now.steps())));
         }
         if (change instanceof MembershipChange.Add add) {
             return add(now, add.member(), List.of());
@@ -59,20 +65,28 @@ sealed interface ChangePlan {
         return update(now, ((MembershipChange.Update) change).member(), alive);
     }
 
-    /** Returns null if no change is under way. */
-    private static @Nullable ChangePlan underWay(Membership now, MembershipChange change) {
-        if (now.steps().isEmpty()) {
-            return null;
-        }
-        for (MembershipStep step : now.steps()) {
-            if (step instanceof MembershipStep.Add add
-                    && add.member().addresses().equals(newMember(change))) {
-                return new Nothing();
-            }
-        }
-        return new Refusal(
-                "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
-                        .formatted(describe(now.steps())));
+    /** Members that are only awaited hold up no other change, as they may never come. */
+    private static boolean isBusy(Membership now) {
+        return additions(now).filter(MembershipStep.Add::isAwaited).count() < now.steps().size();
+    }
+
+    private static Stream<MembershipStep.Add> additions(Membership now) {
+        return now.steps().stream()
+                .filter(MembershipStep.Add.class::isInstance)
+                .map(MembershipStep.Add.class::cast);
+    }
+
+    private static Optional<MembershipStep.Add> addition(Membership now, String id) {
+        return additions(now).filter(add -> add.member().id().equals(id)).findFirst();
+    }
+
+    /** Returns the membership with these steps before those that it has. */
+    private static Membership startingWith(Membership now, List<MembershipStep> steps) {
+        return now.withSteps(Stream.concat(steps.stream(), now.steps().stream()).toList());
+    }
+
+    private static Membership without(Membership now, MembershipStep step) {
+        return now.withSteps(now.steps().stream().filter(other -> !other.equals(step)).toList());
     }
 
     private static @Nullable MemberAddresses newMember(MembershipChange change) {
@@ -97,7 +111,7 @@ sealed interface ChangePlan {
 
     private static ChangePlan add(
             Membership now, MemberAddresses member, List<MembershipStep> afterwards) {
-        MemberRecord known = now.voter(member.id()).orElse(null);
+        MemberRecord known = now.member(member.id()).orElse(null);
         if (known != null) {
             return known.addresses().equals(member)
                     ? new Nothing()
@@ -105,7 +119,7 @@ sealed interface ChangePlan {
                             "%s is a member already, at %s: choose another id, or change its addresses with \"members update\""
                                     .formatted(known.id(), known.raftAddress()));
         }
-        if (now.voters().size() >= MAX_MEMBERS) {
+        if (now.all().size() >= MAX_MEMBERS) {
             return new Refusal(
                     "the cluster has %d members, which is the limit".formatted(MAX_MEMBERS));
         }
@@ -116,51 +130,59 @@ sealed interface ChangePlan {
         List<MembershipStep> steps = new ArrayList<>();
         steps.add(new MembershipStep.Add(record(now, member, "")));
         steps.addAll(afterwards);
-        return new Next(now.withSteps(steps), member);
+        return new Next(startingWith(now, steps), member);
     }
 
     private static ChangePlan remove(Membership now, String id, Set<String> alive) {
-        for (MembershipStep step : now.steps()) {
-            if (step instanceof MembershipStep.Add add && add.member().id().equals(id)) {
-                return cancel(now, add);
-            }
+        Optional<MembershipStep.Add> added = addition(now, id);
+        if (added.isPresent()) {
+            return cancel(now, added.get());
         }
         if (now.steps().contains(new MembershipStep.Remove(id))) {
             return new Nothing();
         }
-        if (!now.steps().isEmpty()) {
+        if (isBusy(now)) {
             return new Refusal(
                     "another change is under way (%s): wait until it is done"
                             .formatted(describe(now.steps())));
         }
         String objection = objectionToRemoval(now, id, alive);
         return objection == null
-                ? new Next(now.withSteps(List.of(new MembershipStep.Remove(id))))
+                ? new Next(startingWith(now, List.of(new MembershipStep.Remove(id))))
                 : new Refusal(objection);
     }
 
     /**
-     * The node may have become a voter just now, so it is removed like one. What a change has done
-     * before that stays.
+     * Cancels one addition, and the removal of the member that it was to replace. Other additions
+     * stay. A node that has shown up may have become a voter just now, so it is removed like one.
      */
     private static ChangePlan cancel(Membership now, MembershipStep.Add add) {
-        if (!add.equals(now.steps().get(0))) {
-            return new Next(now.withSteps(now.steps().subList(0, 1)));
+        MembershipStep removal = new MembershipStep.Remove(add.member().id());
+        if (add.isAwaited() || now.steps().contains(removal)) {
+            return new Next(without(now, add));
         }
+        List<MembershipStep> steps = new ArrayList<>(now.steps());
+        int at = steps.indexOf(add);
+        steps.remove(at);
+        if (at < steps.size() && steps.get(at) instanceof MembershipStep.Remove) {
+            steps.remove(at);
+        }
+        steps.add(0, removal);
         List<MemberRecord> voters = new ArrayList<>(now.voters());
         voters.add(add.member());
-        return new Next(
-                new Membership(
-                        now.version(),
-                        now.lastIncarnation(),
-                        voters,
-                        List.of(new MembershipStep.Remove(add.member().id()))));
+        return new Next(new Membership(now.version(), now.lastIncarnation(), voters, steps));
     }
 
     private static ChangePlan replace(
             Membership now, MembershipChange.Replace replace, Set<String> alive) {
         String id = replace.id();
         MemberAddresses by = replace.by();
+        Optional<MembershipStep.Add> awaited = addition(now, id);
+        if (awaited.isPresent()) {
+            return by.id().equals(id)
+                    ? update(now, by, alive)
+                    : replaceAwaited(without(now, awaited.get()), by);
+        }
         MemberRecord old = now.voter(id).orElse(null);
         if (old == null) {
             MemberRecord successor = now.voter(by.id()).orElse(null);
@@ -180,7 +202,23 @@ sealed interface ChangePlan {
         return moved(now, old, record(now, by, ""), alive);
     }
 
+    private static ChangePlan replaceAwaited(Membership rest, MemberAddresses by) {
+        ChangePlan plan = add(rest, by, List.of());
+        return plan instanceof Nothing ? new Next(rest) : plan;
+    }
+
     private static ChangePlan update(Membership now, MemberAddresses member, Set<String> alive) {
+        String taken = takenAddress(now, member);
+        if (taken != null) {
+            return new Refusal(taken);
+        }
+        Optional<MembershipStep.Add> awaited = addition(now, member.id());
+        if (awaited.isPresent()) {
+            return new Next(
+                    startingWith(
+                            without(now, awaited.get()),
+                            List.of(new MembershipStep.Add(record(now, member, "")))));
+        }
         MemberRecord old = now.voter(member.id()).orElse(null);
         if (old == null) {
             return new Refusal(noMember(now, member.id()));
@@ -204,7 +242,7 @@ sealed interface ChangePlan {
                                                         member.client())
                                                 : voter)
                         .toList();
-        return new Next(new Membership(now.version(), now.lastIncarnation(), voters, List.of()));
+        return new Next(new Membership(now.version(), now.lastIncarnation(), voters, now.steps()));
     }
 
     /** The member loses its vote, and gets one again with another disk or at another address. */
@@ -216,7 +254,8 @@ sealed interface ChangePlan {
         }
         return objection == null
                 ? new Next(
-                        now.withSteps(
+                        startingWith(
+                                now,
                                 List.of(
                                         new MembershipStep.Remove(old.id()),
                                         new MembershipStep.Add(next))))
@@ -253,12 +292,16 @@ sealed interface ChangePlan {
     }
 
     private static @Nullable String takenAddress(Membership now, MemberAddresses member) {
-        for (MemberRecord voter : now.voters()) {
-            Set<String> taken = Set.of(voter.raftAddress(), voter.clientAddress());
+        if (member.raft().equals(member.client())) {
+            return "%s has %s as both its raft and its client address: give each its own port"
+                    .formatted(member.id(), member.raft());
+        }
+        for (MemberRecord other : now.all()) {
+            List<String> taken = List.of(other.raftAddress(), other.clientAddress());
             boolean isTaken = taken.contains(member.raft()) || taken.contains(member.client());
-            if (isTaken && !voter.id().equals(member.id())) {
+            if (isTaken && !other.id().equals(member.id())) {
                 return "%s has one of the addresses %s and %s already: give each member its own"
-                        .formatted(voter.id(), member.raft(), member.client());
+                        .formatted(other.id(), member.raft(), member.client());
             }
         }
         return null;

@@ -20,12 +20,15 @@ import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -62,6 +65,12 @@ public final class MembershipChanger implements AutoCloseable {
 
         /** Transfers leadership to another member, if any takes it in time. */
         void transferLeadership();
+
+        /** Starts to transfer leadership to that voter. */
+        void transferLeadership(String memberId);
+
+        /** Returns the members as this node sees them. */
+        List<Response.MemberView> members();
     }
 
     private final GroupSettings settings;
@@ -70,21 +79,24 @@ public final class MembershipChanger implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread;
     private final Newcomers newcomers;
+    private final ClientAddressGuard addressGuard;
 
     // Owned by the thread.
     private boolean isTurnSet;
     private boolean isEngineBusy;
 
-    /** The membership whose next step the engine has done, so that it only has to be recorded. */
-    private long confirmedVersion;
+    /** The membership whose first step the engine has done, so that it only has to be recorded. */
+    private @Nullable Membership confirmed;
 
-    private String loggedWait = "";
+    /** Why each member that is being added is waited for, as last logged. */
+    private final Map<String, String> loggedWaits = new HashMap<>();
 
     public MembershipChanger(GroupSettings settings, MemberRegistry registry, Group group) {
         this.settings = settings;
         this.registry = registry;
         this.group = group;
         newcomers = new Newcomers(settings, registry);
+        addressGuard = new ClientAddressGuard(settings.nodeId(), group::transferLeadership);
         thread =
                 new ScheduledThreadPoolExecutor(
                         1,
@@ -179,7 +191,7 @@ public final class MembershipChanger implements AutoCloseable {
                                     + " when all are up"));
             return;
         }
-        ChangePlan plan = ChangePlan.of(now, change, alive(now));
+        ChangePlan plan = plan(now, change);
         if (plan instanceof ChangePlan.Refusal refusal) {
             answer.accept(refused(refusal.reason()));
         } else if (plan instanceof ChangePlan.Next next) {
@@ -187,6 +199,16 @@ public final class MembershipChanger implements AutoCloseable {
         } else {
             answer.accept(new Response.ChangeAccepted(now.version()));
         }
+    }
+
+    private ChangePlan plan(Membership now, MembershipChange change) {
+        ChangePlan plan = ChangePlan.of(now, change, alive(now));
+        if (plan instanceof ChangePlan.Next && change instanceof MembershipChange.Update update) {
+            return ClientAddressGuard.objectionToUpdate(group.members(), update.member())
+                    .<ChangePlan>map(ChangePlan.Refusal::new)
+                    .orElse(plan);
+        }
+        return plan;
     }
 
     private void start(long term, ChangePlan.Next next, Consumer<Response> answer) {
@@ -261,7 +283,14 @@ public final class MembershipChanger implements AutoCloseable {
     private void turn() {
         long term = group.leaderTerm();
         Membership now = group.membership();
+        // While the log is replayed, the state has addresses of the past.
+        if (now.isKnown()
+                && now.version() >= registry.now().version()
+                && addressGuard.check(group.members(), term, System.nanoTime())) {
+            setTurn();
+        }
         if (term == 0 || (now.isKnown() && now.steps().isEmpty())) {
+            loggedWaits.clear();
             newcomers.close();
             return;
         }
@@ -272,14 +301,13 @@ public final class MembershipChanger implements AutoCloseable {
         }
         // Without a new entry, the engine can wait for ever for a node that has caught up already.
         group.propose(term, new Command.Stamp(), verdict -> {});
-        if (now.version() == confirmedVersion) {
-            propose(term, now.afterNext());
+        if (confirmed != null && confirmed.version() == now.version()) {
+            propose(term, confirmed.afterNext());
         } else if (!isEngineBusy) {
-            MembershipStep step = now.steps().get(0);
-            if (step instanceof MembershipStep.Add add) {
-                add(term, now, add.member());
-            } else if (step instanceof MembershipStep.Remove remove) {
+            if (now.steps().get(0) instanceof MembershipStep.Remove remove) {
                 remove(term, now, remove);
+            } else {
+                addAny(term, now);
             }
         }
     }
@@ -323,31 +351,61 @@ public final class MembershipChanger implements AutoCloseable {
         group.propose(term, new Command.SetMembership(next), verdict -> {});
     }
 
-    private void add(long term, Membership now, MemberRecord member) {
-        Answer answer = newcomers.ask(member.id(), member.raftAddress());
+    /** Goes on with whichever new member is there, so that a missing one holds up no other. */
+    private void addAny(long term, Membership now) {
+        List<MembershipStep.Add> additions = now.nextAdditions();
+        List<PeerId> voters = voters();
+        for (MembershipStep.Add add : additions) {
+            if (voters.contains(Peers.of(add.member()))) {
+                // It has its vote already, which is recorded even if its node is gone.
+                change(term, now.withFirst(add), add.member(), true);
+                return;
+            }
+        }
+        Map<String, Answer> answers =
+                newcomers.ask(
+                        additions.stream()
+                                .map(MembershipStep.Add::member)
+                                .collect(
+                                        Collectors.toMap(
+                                                MemberRecord::id,
+                                                member -> Peers.endpoint(member.raftAddress()))));
+        for (MembershipStep.Add add : additions) {
+            Answer answer = answers.getOrDefault(add.member().id(), Answer.none("no answer"));
+            if (add(term, now.withFirst(add), add.member(), answer)) {
+                return;
+            }
+        }
+    }
+
+    /** Takes the next step of the first addition; returns false if its node is not ready for it. */
+    private boolean add(long term, Membership now, MemberRecord member, Answer answer) {
         Introduction found = answer.introduction();
         if (found == null || !found.nodeId().equals(member.id())) {
             await(member, found == null ? answer.failure() : "node " + found.nodeId() + " answers");
-            return;
+            return false;
         }
         String disk = found.enrollment().disk();
         if (member.disk().isEmpty()) {
             if (found.enrollment().state() == State.WAITING) {
                 propose(term, withDisk(now, disk));
-            } else if (found.enrollment().isMember()) {
+                return true;
+            }
+            if (found.enrollment().isMember()) {
                 await(member, "it has data of a cluster, but needs an empty data directory");
             }
         } else if (!member.disk().equals(disk)) {
             await(member, "it has returned with another disk: cancel, and add it again");
         } else if (found.enrollment().isMember()) {
-            loggedWait = "";
+            loggedWaits.remove(member.id());
             change(term, now, member, true);
+            return true;
         }
+        return false;
     }
 
     private void await(MemberRecord member, String why) {
-        if (!why.equals(loggedWait)) {
-            loggedWait = why;
+        if (!why.equals(loggedWaits.put(member.id(), why))) {
             LOG.info("Waits for {} at {}: {}", member.id(), member.raftAddress(), why);
         }
     }
@@ -388,7 +446,7 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private void done(long term, Membership now, MemberRecord member, boolean isAdded) {
-        confirmedVersion = now.version();
+        confirmed = now;
         LOG.info("{} {}", member.id(), isAdded ? "votes" : "has no vote any more");
         propose(term, now.afterNext());
     }

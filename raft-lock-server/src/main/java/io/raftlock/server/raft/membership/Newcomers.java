@@ -1,5 +1,7 @@
 package io.raftlock.server.raft.membership;
 
+import com.alipay.sofa.jraft.util.Endpoint;
+
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.GroupSettings;
@@ -63,6 +65,13 @@ final class Newcomers implements AutoCloseable {
                     "%s has the raft address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), configured, member.raft()));
         }
+        String client =
+                found.enrollment().member(member.id()).map(MemberRecord::clientAddress).orElse("");
+        if (!client.isEmpty() && !client.equalsIgnoreCase(member.client())) {
+            return no(
+                    "%s has the client address %s in its own \"members\", not %s: use the same in both"
+                            .formatted(member.id(), client, member.client()));
+        }
         return new Check("", found.enrollment().disk());
     }
 
@@ -72,11 +81,15 @@ final class Newcomers implements AutoCloseable {
 
     /** Introduces this node to another, and returns who that one is. */
     Answer ask(String id, String address) {
+        return ask(Map.of(id, Peers.endpoint(address))).getOrDefault(id, Answer.none("no answer"));
+    }
+
+    /** Asks several nodes at once; both maps are by id. */
+    Map<String, Answer> ask(Map<String, Endpoint> nodes) {
         if (inquiry == null) {
             inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));
         }
-        return inquiry.ask(Map.of(id, Peers.endpoint(address)), registry.own())
-                .getOrDefault(id, Answer.none("no answer"));
+        return inquiry.ask(nodes, registry.own());
     }
 
     private String ownAddress() {

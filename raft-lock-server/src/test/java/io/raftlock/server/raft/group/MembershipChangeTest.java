@@ -12,6 +12,7 @@ import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 
@@ -276,5 +277,81 @@ class MembershipChangeTest {
                 .filter(line -> line.startsWith("disk="))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void aNewNodeIsRefusedWithAnotherClientAddressThanItsOwn() throws Exception {
+        try (TestGroup group = started()) {
+            startEmpty(group, "n4");
+            MemberAddresses typo =
+                    new MemberAddresses("n4", addresses(group, "n4").raft(), "typo:1");
+            for (MembershipChange wrong :
+                    List.of(
+                            new MembershipChange.Add(typo),
+                            new MembershipChange.Replace("n2", typo))) {
+                TestGroup.await(
+                        () ->
+                                change(group, wrong) instanceof Response.Refused refused
+                                        && refused.message()
+                                                .contains("in its own \"members\", not typo:1"),
+                        wrong + " is refused");
+            }
+            assertThat(membership(group).member("n4")).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodeWhoseClientAddressIsInDoubtLeavesLeadershipToAnother() throws Exception {
+        try (TestGroup group = started()) {
+            TestGroup.await(
+                    () ->
+                            group.nodes.values().stream()
+                                    .allMatch(node -> health(node).failureTolerance() == 1),
+                    "all reach each other");
+            group.makeLeader("n1");
+            for (String id : List.of("n1", "n2")) {
+                TestGroup.await(
+                        () -> change(group, typoFor(group, id)) instanceof Response.ChangeAccepted,
+                        id + " is updated");
+            }
+            TestGroup.await(() -> group.leaderId().equals("n3"), "n3 leads");
+            TestGroup.await(
+                    () -> health(group.leader()).addressMismatches().size() == 2, "n3 knows why");
+            assertThat(change(group, typoFor(group, "n3")))
+                    .isInstanceOfSatisfying(
+                            Response.Refused.class,
+                            refused ->
+                                    assertThat(refused.message())
+                                            .contains("no other voter could lead"));
+        }
+    }
+
+    private static MembershipChange typoFor(TestGroup group, String id) {
+        return new MembershipChange.Update(
+                new MemberAddresses(id, addresses(group, id).raft(), id + "-typo:1"));
+    }
+
+    private static ClusterHealth health(RaftGroup node) {
+        return new ClusterHealth(node.view().members());
+    }
+
+    @Test
+    void aFollowerNoticesThatAnotherFollowerFallsSilent() throws Exception {
+        try (TestGroup group = started()) {
+            group.makeLeader("n1");
+            RaftGroup follower = group.nodes.get("n2");
+            TestGroup.await(() -> health(follower).failureTolerance() == 1, "n2 reaches all");
+            group.isolate("n3");
+            TestGroup.await(
+                    () ->
+                            health(follower)
+                                    .warnings()
+                                    .equals(
+                                            List.of(
+                                                    "failure tolerance is 0 instead of 1 (n3 is unreachable)")),
+                    "n2 misses n3");
+            group.heal();
+            TestGroup.await(() -> health(follower).warnings().isEmpty(), "n3 is back");
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.SavedState;
@@ -68,8 +69,17 @@ class RefoundedClusterTest {
             group.start("n1");
             checkFounded(group, base);
 
-            startEmpty(group, "n2");
             startEmpty(group, "n3");
+            TestGroup.await(() -> voters(group).size() == 2, "n3 is added while n2 is missing");
+            TestGroup.await(
+                    () ->
+                            new ClusterHealth(group.leader().view().members())
+                                    .warnings()
+                                    .equals(
+                                            List.of(
+                                                    "failure tolerance is 0 instead of 1 (n2 is awaited)")),
+                    "the leader knows that n2 is missing");
+            startEmpty(group, "n2");
             TestGroup.await(() -> voters(group).size() == 3, "all others are added");
             group.awaitEqualStates();
             assertThat(group.fatal).isEmpty();

@@ -129,4 +129,80 @@ class ChangePlanTest {
         assertThat(steps(ChangePlan.of(replacing, new MembershipChange.Remove("n2"), ALL)))
                 .containsExactly(remove("n2"));
     }
+
+    private static final Membership RESTORED =
+            Membership.of(List.of(member("n1", 0)))
+                    .withSteps(List.of(add(at("n2"), "", 1), add(at("n3"), "", 2)));
+
+    @Test
+    void removingOneAwaitedMemberKeepsTheOthers() {
+        assertThat(steps(ChangePlan.of(RESTORED, new MembershipChange.Remove("n2"), Set.of("n1"))))
+                .containsExactly(add(at("n3"), "", 2));
+        assertThat(steps(ChangePlan.of(RESTORED, new MembershipChange.Remove("n3"), Set.of("n1"))))
+                .containsExactly(add(at("n2"), "", 1));
+        Membership joining =
+                RESTORED.withSteps(List.of(add(at("n2"), "", 1), add(at("n3"), "d", 2)));
+        assertThat(steps(ChangePlan.of(joining, new MembershipChange.Remove("n3"), Set.of("n1"))))
+                .containsExactly(remove("n3"), add(at("n2"), "", 1));
+    }
+
+    @Test
+    void anAwaitedMemberHoldsUpNoOtherChange() {
+        Membership waiting = THREE.withSteps(List.of(add(at("n4"), "", 1)));
+        assertThat(steps(ChangePlan.of(waiting, new MembershipChange.Add(at("n5")), ALL)))
+                .containsExactly(add(at("n5"), "", 2), add(at("n4"), "", 1));
+        assertThat(steps(ChangePlan.of(waiting, new MembershipChange.Remove("n1"), ALL)))
+                .containsExactly(remove("n1"), add(at("n4"), "", 1));
+        assertThat(
+                        steps(
+                                ChangePlan.of(
+                                        waiting,
+                                        new MembershipChange.Replace("n3", at("n3")),
+                                        Set.of("n1", "n2"))))
+                .containsExactly(remove("n3"), add(at("n3"), "", 2), add(at("n4"), "", 1));
+        MemberAddresses client = new MemberAddresses("n2", "n2:7101", "n2:7402");
+        assertThat(steps(ChangePlan.of(waiting, new MembershipChange.Update(client), ALL)))
+                .isEqualTo(waiting.steps());
+    }
+
+    @Test
+    void anAwaitedMemberCanBeReplacedOrGivenOtherAddresses() {
+        assertThat(
+                        steps(
+                                ChangePlan.of(
+                                        RESTORED,
+                                        new MembershipChange.Replace("n2", at("n4")),
+                                        Set.of("n1"))))
+                .containsExactly(add(at("n4"), "", 3), add(at("n3"), "", 2));
+        MemberAddresses moved = new MemberAddresses("n2", "x:7101", "x:7401");
+        assertThat(steps(ChangePlan.of(RESTORED, new MembershipChange.Update(moved), Set.of("n1"))))
+                .containsExactly(add(moved, "", 3), add(at("n3"), "", 2));
+        assertRefused(
+                ChangePlan.of(RESTORED, new MembershipChange.Add(moved), Set.of("n1")),
+                "members update");
+    }
+
+    @Test
+    void noAddressIsUsedTwice() {
+        assertRefused(
+                ChangePlan.of(
+                        THREE,
+                        new MembershipChange.Update(
+                                new MemberAddresses("n2", "n2:7101", "n3:7401")),
+                        ALL),
+                "n3 has one of");
+        assertRefused(
+                ChangePlan.of(
+                        THREE,
+                        new MembershipChange.Update(
+                                new MemberAddresses("n2", "n2:7101", "n2:7101")),
+                        ALL),
+                "both its raft and its client address");
+        assertRefused(
+                ChangePlan.of(
+                        RESTORED,
+                        new MembershipChange.Add(new MemberAddresses("n4", "n4:7101", "n3:7401")),
+                        Set.of("n1")),
+                "n3 has one of");
+    }
 }

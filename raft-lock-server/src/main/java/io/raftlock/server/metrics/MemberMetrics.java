@@ -1,0 +1,69 @@
+package io.raftlock.server.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.raftlock.protocol.Response.ClusterView;
+
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * The metrics of the cluster's members, as this node sees them.
+ *
+ * @param name of the cluster, as configured
+ */
+record MemberMetrics(String name, Supplier<ClusterView> view) implements MeterBinder {
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        gauge(registry, "raftlock.voters", "Members that vote", ClusterHealth::voters);
+        gauge(
+                registry,
+                "raftlock.awaited.members",
+                "Members that have no vote yet",
+                ClusterHealth::awaited);
+        gauge(
+                registry,
+                "raftlock.failure.tolerance",
+                "How many more voters may fail before the majority is lost",
+                ClusterHealth::failureTolerance);
+        gauge(
+                registry,
+                "raftlock.configured.failure.tolerance",
+                "The failure tolerance when all members run and vote",
+                ClusterHealth::configuredFailureTolerance);
+        gauge(
+                registry,
+                "raftlock.client.address.mismatches",
+                "Members whose configuration has another client address than the cluster",
+                health -> health.addressMismatches().size());
+    }
+
+    private void gauge(
+            MeterRegistry registry,
+            String metric,
+            String help,
+            ToIntFunction<ClusterHealth> value) {
+        Gauge.builder(metric, () -> value.applyAsInt(new ClusterHealth(view.get().members())))
+                .description(help)
+                .register(registry);
+    }
+
+    /** Has no sample until the node knows the id of its cluster. */
+    GaugeSnapshot cluster() {
+        GaugeSnapshot.Builder gauge =
+                GaugeSnapshot.builder()
+                        .name("raftlock_cluster")
+                        .help("Always 1; the labels have the name and the id of the cluster");
+        String id = view.get().clusterId();
+        if (!id.isEmpty()) {
+            gauge.dataPoint(
+                    new GaugeDataPointSnapshot(
+                            1, Labels.of("cluster_id", id, "cluster_name", name), null));
+        }
+        return gauge.build();
+    }
+}
