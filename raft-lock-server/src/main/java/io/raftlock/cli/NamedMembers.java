@@ -77,12 +77,25 @@ record NamedMembers(long version, List<Member> entries) {
      * A node that answers tells its id and its raft address, and may have been asked at another
      * address than the cluster names. For any other, the address at which it was asked decides.
      */
-    private static boolean isSame(MemberAddresses member, Answer node) {
-        if (node instanceof Answer.Up) {
+    private boolean isSame(MemberAddresses member, Answer node) {
+        if (node instanceof Answer.Up up) {
             return member.id().equals(node.name())
-                    && (node.raftAddress().isEmpty() || member.raft().equals(node.raftAddress()));
+                    && (node.raftAddress().isEmpty()
+                            || member.raft().equals(node.raftAddress())
+                            || isBalanced(up));
         }
         return clientAddress(member).equals(node.endpoint().address());
+    }
+
+    /** Behind a load balancer, one member may tell its id and another its raft address. */
+    private boolean isBalanced(Answer.Up node) {
+        return !node.isNotStarted()
+                && entries.stream()
+                        .map(Member::addresses)
+                        .anyMatch(
+                                other ->
+                                        !other.id().equals(node.name())
+                                                && other.raft().equals(node.raftAddress()));
     }
 
     /** Returns where to ask the members that were not asked yet. */
@@ -95,7 +108,7 @@ record NamedMembers(long version, List<Member> entries) {
                 .toList();
     }
 
-    private static boolean wasAsked(Member entry, Answer node) {
+    private boolean wasAsked(Member entry, Answer node) {
         return isSame(entry.addresses(), node)
                 || clientAddress(entry.addresses()).equals(node.endpoint().address());
     }

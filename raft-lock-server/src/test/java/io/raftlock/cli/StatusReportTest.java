@@ -300,4 +300,15 @@ class StatusReportTest {
         assertThat(StatusJson.render(report, Map.of()).get("configuredFailureTolerance").asInt())
                 .isOne();
     }
+
+    @Test
+    void aMemberBehindALoadBalancerIsNotTakenForOneAtAnotherAddress() {
+        Answer.Up leader = (Answer.Up) withMembers(up(N1, "LEADER", 3, "n1", 5, "aa", 0));
+        Response.Members ofAnother = new Response.Members(N2.raftAddress(), List.of());
+        StatusReport report =
+                report(
+                        new Answer.Up(
+                                N3, leader.status(), Optional.of(ofAnother), leader.membership()));
+        assertThat(report.membership().differences()).isEmpty();
+    }
 }
