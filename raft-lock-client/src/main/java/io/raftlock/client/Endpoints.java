@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * The nodes that a client knows: those configured, and those learnt from other nodes. Owned by the
  * loop; any thread may read {@link #failures}.
+ *
+ * <p>A configured address that the cluster has not named as a member's is a <i>front</i>: it may
+ * belong to a load balancer, or be a name with several addresses.
  */
 final class Endpoints {
     private static final int MAX_LEARNT = ProtocolLimits.MAX_ADDRESSES;
@@ -25,12 +28,16 @@ final class Endpoints {
     /** The same for a node that is probably gone or out of reach, by what the members say. */
     private static final int ROUNDS_IF_UNLIKELY = 7;
 
+    /** After this many connections to the same node, and none to another, a front is pinned. */
+    private static final int PINNED_AFTER = 8;
+
     private final int configured;
 
     /** Those configured, then those learnt, the latest last. Immutable. */
     private volatile List<Node> nodes;
 
     private int position;
+    private int frontPosition;
 
     /**
      * @param isReachable whether the node answers, but refuses for now
@@ -42,6 +49,18 @@ final class Endpoints {
         private volatile @Nullable Failure failure;
         private boolean isUnlikely;
         private int roundsToSkip;
+        private boolean isMember;
+
+        /** The id of the node that answered here last. */
+        private String nodeId = "";
+
+        private int greetings;
+
+        /** Whether different nodes have answered here. */
+        private boolean isShared;
+
+        /** Why this front does not lead to the leader, although it answers. */
+        private volatile @Nullable String obstacle;
 
         Node(Address address) {
             this.address = address;
@@ -50,7 +69,12 @@ final class Endpoints {
         @Override
         public String toString() {
             Failure last = failure;
-            return last == null ? address.toString() : address + " (" + last.reason + ")";
+            String reason = last == null ? obstacle : last.reason;
+            return reason == null ? address.toString() : address + " (" + reason + ")";
+        }
+
+        boolean isPinned() {
+            return !isShared && greetings >= PINNED_AFTER;
         }
     }
 
@@ -74,9 +98,77 @@ final class Endpoints {
         }
     }
 
+    /** Returns the fronts in turn, or any node if there is no front. */
+    Address nextFront() {
+        List<Node> fronts = nodes.stream().filter(node -> isFront(node.address)).toList();
+        if (fronts.isEmpty()) {
+            return next();
+        }
+        frontPosition = (frontPosition + 1) % fronts.size();
+        return fronts.get(frontPosition).address;
+    }
+
+    boolean isFront(Address address) {
+        Node node = find(address);
+        return node != null && !node.isMember && isConfigured(address);
+    }
+
+    boolean isConfigured(Address address) {
+        return nodes.stream().limit(configured).anyMatch(has(address));
+    }
+
+    /** Whether a leader that was named at that address may have to be reached through it too. */
+    boolean mayBeBehind(Address leader, Address address) {
+        Node node = find(address);
+        return node != null
+                && isFront(address)
+                && !leader.equals(address)
+                && (node.isShared || !isConfigured(leader));
+    }
+
+    /** Whether all connections to the address have ended at the same node. */
+    boolean isPinned(Address address) {
+        Node node = find(address);
+        return node != null && node.isPinned();
+    }
+
+    /** The node behind this front names a leader that is unreachable. */
+    void missedLeader(Address front, Address leader) {
+        Node node = find(front);
+        if (node == null) {
+            return;
+        }
+        node.obstacle =
+                node.isPinned()
+                        ? ("always leads to the follower %s, and the leader at %s is unreachable:"
+                                        + " make that address reachable, or turn off the load"
+                                        + " balancer's session affinity")
+                                .formatted(node.nodeId, leader)
+                        : "led to a follower, which names the leader at " + leader;
+    }
+
+    /** The leader is found, or there is none. */
+    void forgetMisses() {
+        nodes.forEach(node -> node.obstacle = null);
+    }
+
+    /** The node with that id has answered at the address. */
+    void identified(Address address, String nodeId) {
+        Node node = find(address);
+        if (node != null) {
+            String printable = nodeId.replaceAll("\\p{Cc}", "?");
+            node.isShared |= node.greetings > 0 && !printable.equals(node.nodeId);
+            node.nodeId = printable;
+            node.greetings = Math.min(PINNED_AFTER, node.greetings + 1);
+        }
+    }
+
     /** Adds a node that another one has named as the leader. */
     void learn(Address address) {
-        if (find(address) == null) {
+        Node known = find(address);
+        if (known != null) {
+            known.isMember = true;
+        } else {
             List<Node> changed = new ArrayList<>(nodes);
             if (changed.size() == configured + MAX_LEARNT) {
                 changed.remove(configured);
@@ -107,7 +199,8 @@ final class Endpoints {
                 .forEach(changed::add);
         boolean areMembersPreferred = members.contains(by);
         for (Node node : changed) {
-            node.isUnlikely = members.contains(node.address) != areMembersPreferred;
+            node.isMember = members.contains(node.address);
+            node.isUnlikely = node.isMember != areMembersPreferred;
             if (node.isUnlikely) {
                 node.roundsToSkip = ROUNDS_IF_UNLIKELY;
             }

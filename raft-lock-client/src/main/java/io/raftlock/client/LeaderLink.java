@@ -18,6 +18,10 @@ import java.util.random.RandomGenerator;
  * <p>A node that does not answer promptly may be dead or just far away. So the next one is tried in
  * parallel, and the first to answer is used.
  *
+ * <p>Behind a load balancer, the address at which nodes name the leader may be unreachable. The
+ * link then reconnects through the balancer until it meets the leader, at the pace of {@link
+ * Redials}.
+ *
  * <p>Requests on a lost connection get no answer: the owner is told of the loss and sends them
  * again on the next connection. The same holds for requests that a node refuses because it does not
  * lead.
@@ -52,12 +56,17 @@ final class LeaderLink {
     private final Owner owner;
     private final Settings settings;
     private final Backoff backoff;
+    private final Redials redials;
     private final SearchLog searchLog;
 
     /** Nodes that did not answer in time but still may, while the search goes on. */
     private final List<Attempt> lateAttempts = new ArrayList<>();
 
     private @Nullable Attempt current;
+
+    /** The address that answered last, if it is a {@linkplain Endpoints#isFront front}. */
+    private @Nullable Address front;
+
     private Loop.@Nullable Timer pause;
     private int hintsInARow;
     private boolean closed;
@@ -109,6 +118,7 @@ final class LeaderLink {
         this.searchLog = new SearchLog(endpoints);
         this.settings = settings;
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
+        this.redials = new Redials(random);
     }
 
     /** Starts to search for the leader, unless there is a connection or a search. */
@@ -200,8 +210,12 @@ final class LeaderLink {
         attempt.node.open(transport, address);
     }
 
-    /** Uses the first node to answer, and drops the others. */
+    /**
+     * Uses the first node to answer, and drops the others. A front answers sooner than a distant
+     * leader, so it does not end the attempt at a named leader.
+     */
     private void use(Attempt first) {
+        boolean wasUp = isUp();
         if (lateAttempts.remove(first)) {
             if (current != null) {
                 current.end();
@@ -209,10 +223,21 @@ final class LeaderLink {
             endPause();
             current = first;
         }
-        closeLate();
-        first.up = true;
+        front = endpoints.isFront(first.address) ? first.address : null;
+        for (Attempt late : List.copyOf(lateAttempts)) {
+            if (!late.isHinted || !endpoints.mayBeBehind(late.address, first.address)) {
+                lateAttempts.remove(late);
+                late.end();
+            }
+        }
         endpoints.succeeded(first.address);
-        owner.linkUp();
+        if (wasUp) {
+            owner.linkDown();
+        }
+        if (current == first) {
+            first.up = true;
+            owner.linkUp();
+        }
     }
 
     private void tryNextBeside(Attempt attempt, String reason) {
@@ -227,6 +252,9 @@ final class LeaderLink {
 
     private void fail(Attempt attempt, String reason) {
         endpoints.failed(attempt.address, reason, loop.nanoTime());
+        if (attempt.leads && attempt.node.isBroken()) {
+            redials.leaderLost(loop.nanoTime());
+        }
         if (lateAttempts.remove(attempt)) {
             attempt.end();
         } else {
@@ -254,7 +282,7 @@ final class LeaderLink {
         if (attempt.awaitsLeader && hint == null) {
             // The wait for a leader served as the pause before the next node.
             hintsInARow = 0;
-            connectTo(endpoints.next(), false);
+            connectTo(attempt.redialsNext ? endpoints.nextFront() : endpoints.next(), false);
         } else {
             continueSearch(attempt.address, hint);
         }
@@ -266,20 +294,27 @@ final class LeaderLink {
             connectTo(hint, true);
             return;
         }
+        if (front != null && endpoints.mayBeBehind(left, front)) {
+            // Members may all be unreachable, so no time is spent on two of them in a row.
+            connectTo(front, false);
+            return;
+        }
         hintsInARow = 0;
+        boolean isRedial = redials.isDue() && endpoints.isFront(left);
         pause =
                 loop.schedule(
                         () -> {
                             pause = null;
-                            connectTo(endpoints.next(), false);
+                            connectTo(isRedial ? endpoints.nextFront() : endpoints.next(), false);
                         },
-                        backoff.nextNanos());
+                        isRedial ? redials.nextPauseNanos() : backoff.nextNanos());
     }
 
     private boolean mayFollow(Address hint, Address from) {
         endpoints.learn(hint);
         return !hint.equals(from)
                 && hintsInARow < MAX_HINTS_IN_A_ROW
+                && lateAttempts.stream().noneMatch(late -> late.address.equals(hint))
                 && !endpoints.failedWithin(hint, AVOID_FAILED_NANOS, loop.nanoTime());
     }
 
@@ -291,6 +326,7 @@ final class LeaderLink {
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private boolean up;
         private boolean awaitsLeader;
+        private boolean redialsNext;
         private boolean leads;
         private long leadsSinceNanos;
 
@@ -300,7 +336,8 @@ final class LeaderLink {
         }
 
         @Override
-        public void greeted() {
+        public void greeted(String nodeId) {
+            endpoints.identified(address, nodeId);
             use(this);
         }
 
@@ -329,11 +366,37 @@ final class LeaderLink {
         public void leaderNamed(@Nullable Address leader, boolean isPush) {
             if (isPush && address.equals(leader)) {
                 leadsAgain();
+            } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
+                askAgain();
             } else if (leader != null && mayFollow(leader, address)) {
                 leave(this, "does not lead", leader);
             } else if (!awaitsLeader) {
+                planRedial(leader);
                 waitForLeader();
             }
+        }
+
+        /** The node may have named itself, by an address that this client does not know it by. */
+        private void askAgain() {
+            if (!awaitsLeader) {
+                suspend();
+            }
+            if (current == this) {
+                leadsAgain();
+            }
+        }
+
+        private void planRedial(@Nullable Address leader) {
+            redials.stop();
+            if (leader == null) {
+                endpoints.forgetMisses();
+            } else if (endpoints.mayBeBehind(leader, address)) {
+                endpoints.missedLeader(address, leader);
+                if (!endpoints.isPinned(address)) {
+                    redials.leaderNamed(leader, loop.nanoTime());
+                }
+            }
+            redialsNext = redials.isDue();
         }
 
         @Override
@@ -352,10 +415,14 @@ final class LeaderLink {
 
         /** Waits for a while: a node that learns of a new leader names it at once. */
         private void waitForLeader() {
-            awaitsLeader = true;
-            node.dropCalls();
             leaderTimer =
                     loop.schedule(() -> leave(this, "knows no leader", null), leaderTimeoutNanos());
+            suspend();
+        }
+
+        private void suspend() {
+            awaitsLeader = true;
+            node.dropCalls();
             if (up) {
                 up = false;
                 owner.linkDown();
@@ -363,12 +430,18 @@ final class LeaderLink {
         }
 
         private long leaderTimeoutNanos() {
+            if (redialsNext) {
+                return redials.nextPauseNanos();
+            }
             long pause = backoff.nextNanos();
             return leads || isHinted ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
         }
 
         void confirmLeader() {
             hintsInARow = 0;
+            closeLate();
+            redials.stop();
+            endpoints.forgetMisses();
             if (!leads) {
                 leads = true;
                 leadsSinceNanos = loop.nanoTime();

@@ -63,6 +63,7 @@ final class NodeConnection implements Transport.Listener {
     private boolean isLate;
     private boolean isGreeted;
     private boolean isWatched;
+    private boolean isBroken;
 
     /** Longer than in the settings if the node is far away. */
     private long silenceNanos;
@@ -83,7 +84,7 @@ final class NodeConnection implements Transport.Listener {
     /** The owner of the connection. */
     interface Owner {
         /** The node has accepted this client. */
-        void greeted();
+        void greeted(String nodeId);
 
         /** The node is late, but may still answer. */
         void late(String reason);
@@ -148,7 +149,7 @@ final class NodeConnection implements Transport.Listener {
         greetedNanos = loop.nanoTime();
         long farNanos = Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (greetedNanos - sentNanos));
         silenceNanos = Math.max(silenceNanos, farNanos);
-        owner.greeted();
+        owner.greeted(welcome.nodeId());
     }
 
     /** Whether the node has been connected long enough to be judged. */
@@ -241,7 +242,13 @@ final class NodeConnection implements Transport.Listener {
 
     @Override
     public void closed(String reason) {
+        isBroken = true;
         owner.failed(reason);
+    }
+
+    /** Whether the other end has closed the connection, as opposed to falling silent. */
+    boolean isBroken() {
+        return isBroken;
     }
 
     /** Closes the connection without telling the owner. */
