@@ -126,6 +126,9 @@ final class Gateway {
             if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
                 link.close();
                 failed(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
+            } else if (answer instanceof Response.Unknown) {
+                link.close();
+                failed(links.noAnswer());
             } else if (!(answer instanceof Response.Welcome)) {
                 unusable(link, answer);
             } else if (session == null) {

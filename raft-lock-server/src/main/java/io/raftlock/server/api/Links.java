@@ -81,6 +81,19 @@ final class Links {
         return connector.to(HostPort.parse(address), caller);
     }
 
+    /** Returns the error for a link on which the leader has not answered. */
+    ApiError noAnswer() {
+        String address = node.addressOfOther(leaderId);
+        return address.isEmpty()
+                ? noLeader()
+                : new ApiError(
+                        ApiError.Code.NO_LEADER,
+                        ("this node does not reach the leader %s at its client address %s: try"
+                                        + " again, and check that the nodes can connect to each"
+                                        + " other's client addresses")
+                                .formatted(leaderId, address));
+    }
+
     static ApiError noLeader() {
         return new ApiError(
                 ApiError.Code.NO_LEADER,
