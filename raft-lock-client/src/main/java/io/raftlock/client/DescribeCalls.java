@@ -129,8 +129,10 @@ final class DescribeCalls {
     private void answered(DescribeCall<?> call, Response response) {
         if (call.read(response)) {
             open.remove(call);
+            link.checkCredentials();
         } else if (response instanceof Response.LockFree) {
             open.remove(call);
+            link.checkCredentials();
             call.promise.complete(Optional.empty());
         } else if (response instanceof Response.Refused refused
                 && refused.code() != ErrorCode.BUSY) {

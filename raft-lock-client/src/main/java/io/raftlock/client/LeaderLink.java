@@ -58,6 +58,7 @@ final class LeaderLink {
     private final Backoff backoff;
     private final Redials redials;
     private final SearchLog searchLog;
+    private final CredentialsCheck credentials;
 
     /** Nodes that did not answer in time but still may, while the search goes on. */
     private final List<Attempt> lateAttempts = new ArrayList<>();
@@ -117,6 +118,7 @@ final class LeaderLink {
         this.owner = owner;
         this.searchLog = new SearchLog(endpoints);
         this.settings = settings;
+        this.credentials = new CredentialsCheck(settings.hello().login());
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
         this.redials = new Redials(random);
     }
@@ -149,6 +151,15 @@ final class LeaderLink {
     void confirmLeader() {
         if (current != null) {
             current.confirmLeader();
+            checkCredentials();
+        }
+    }
+
+    /** Finds out, once for each connection, whether the leader ignores the credentials. */
+    void checkCredentials() {
+        if (current != null && !current.isChecked) {
+            current.isChecked = true;
+            credentials.ask(current.node);
         }
     }
 
@@ -327,6 +338,7 @@ final class LeaderLink {
         private boolean up;
         private boolean awaitsLeader;
         private boolean redialsNext;
+        private boolean isChecked;
         private boolean leads;
         private long leadsSinceNanos;
 
@@ -422,6 +434,7 @@ final class LeaderLink {
 
         private void suspend() {
             awaitsLeader = true;
+            isChecked = false;
             node.dropCalls();
             if (up) {
                 up = false;

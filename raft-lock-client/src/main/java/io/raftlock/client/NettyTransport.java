@@ -12,6 +12,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.raftlock.protocol.FramePipeline;
@@ -210,6 +211,12 @@ final class NettyTransport implements Transport {
             if (channel != null) {
                 ChannelFuture unused = channel.close();
             }
+        }
+
+        @Override
+        public boolean showsCertificate() {
+            SslHandler handler = channel == null ? null : channel.pipeline().get(SslHandler.class);
+            return handler != null && handler.engine().getSession().getLocalCertificates() != null;
         }
 
         private void tcpConnected() {

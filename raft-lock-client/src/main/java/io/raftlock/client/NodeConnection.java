@@ -157,6 +157,10 @@ final class NodeConnection implements Transport.Listener {
         return isOlderThan(silenceNanos);
     }
 
+    boolean showsCertificate() {
+        return connection != null && connection.showsCertificate();
+    }
+
     boolean isOlderThan(long nanos) {
         return isGreeted && loop.nanoTime() - greetedNanos > nanos;
     }

@@ -16,6 +16,11 @@ interface Transport {
 
         /** Closes the connection without telling the listener. */
         void close();
+
+        /** Whether the client has shown the node a certificate. */
+        default boolean showsCertificate() {
+            return false;
+        }
     }
 
     /** Receives the events of a connection. */

@@ -3,12 +3,15 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 /** A client that says as which user it asks. */
 class CredentialsTest extends SimulatedClient {
     private static final Response WRONG = new Response.Refused(ErrorCode.DENIED, "wrong secret");
+
+    @RegisterExtension final CaughtLog log = new CaughtLog(CredentialsCheck.class, Level.WARN);
 
     private final RaftLockClient billing =
             build(builder().credentials(new Credentials("billing", "old")), 2);
@@ -68,6 +73,37 @@ class CredentialsTest extends SimulatedClient {
         accept("old");
         loop.advance(Duration.ofSeconds(30));
         assertThat(grant.join().isHeld()).isTrue();
+    }
+
+    @Test
+    void aClusterThatHasLostItsUsersCausesOneWarning() {
+        grant(billing.lock("k"));
+        assertThat(log.lines()).isEmpty();
+
+        cluster.caller = "anyone";
+        for (int cut = 0; cut < 3; cut++) {
+            cluster.cutConnections();
+            loop.advance(Duration.ofSeconds(2));
+        }
+        assertThat(log.lines())
+                .singleElement()
+                .asString()
+                .contains("\"billing\"", "has no users", "bootstrapped again");
+    }
+
+    @Test
+    void aClientWithoutCredentialsDoesNotAskForItsUser() {
+        cluster.caller = "anyone";
+        grant();
+        assertThat(cluster.count(Request.DescribeCaller.class)).isZero();
+    }
+
+    @Test
+    void aNodeThatCannotTellCausesNoWarning() {
+        cluster.version = 1;
+        cluster.caller = "anyone";
+        grant(billing.lock("k"));
+        assertThat(log.lines()).isEmpty();
     }
 
     @Test

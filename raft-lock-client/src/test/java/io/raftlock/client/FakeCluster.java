@@ -36,6 +36,9 @@ final class FakeCluster implements Transport {
     /** What the nodes tell clients that ask for the members, or null if they do not know them. */
     ClientAddresses members;
 
+    /** The user as whom the leader serves all clients. */
+    String caller = "billing";
+
     /** How many requests clients sent, whether they arrived or not. */
     int sent;
 
@@ -315,6 +318,9 @@ final class FakeCluster implements Transport {
         }
         if (request instanceof Request.Describe describe) {
             return locks.describe(describe.name());
+        }
+        if (request instanceof Request.DescribeCaller) {
+            return new Response.Users(List.of(new Response.User(caller, false, List.of())));
         }
         if (request instanceof Request.DescribeLock describe) {
             return locks.details(describe.name());

@@ -1,35 +1,38 @@
 package io.raftlock.cli;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.IgnoredCredentials;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
 
 /** Sends requests to the leader, which any node names. For use by one thread. */
 final class LeaderCalls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
+
     /** Longer than an election and the search for a node that a change needs. */
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final NodeCalls calls;
     private final List<HostPort> nodes;
     private final Duration limit;
 
-    /** Where to ask next, the last leader first. */
-    private final Deque<HostPort> next = new ArrayDeque<>();
+    /** Where the last request was served. */
+    private @Nullable HostPort leader;
+
+    private boolean areCredentialsChecked;
 
     /**
      * @param nodes client addresses of some nodes of the cluster
@@ -52,37 +55,43 @@ final class LeaderCalls implements AutoCloseable {
      * @throws CommandException if that goes on for 15 s
      */
     Response ask(Request request) throws InterruptedException {
+        LeaderSearch search = new LeaderSearch(nodes, leader);
         long startNanos = System.nanoTime();
-        Map<HostPort, String> obstacles = new LinkedHashMap<>();
         while (System.nanoTime() - startNanos < limit.toNanos()) {
-            if (next.isEmpty()) {
-                next.addAll(nodes);
-            }
-            HostPort node = next.remove();
+            HostPort node = search.next();
+            long sentNanos = System.nanoTime();
             try {
-                Response answer = calls.send(node, request, ANSWER_TIMEOUT).join();
+                Response answer = send(node, request);
                 if (answer instanceof Response.NotLeader notLeader) {
-                    boolean isNamed = follow(notLeader.leaderAddress());
-                    obstacles.put(node, isNamed ? "does not lead" : "knows no leader");
+                    search.notLeader(node, notLeader.leaderAddress());
                 } else if (answer instanceof Response.Unknown unknown) {
-                    obstacles.put(node, unknown.message());
+                    search.notServed(node, unknown.message());
                 } else if (isRefused(answer, ErrorCode.BUSY)) {
-                    obstacles.put(node, "is busy");
+                    search.notServed(node, "is busy");
                 } else {
-                    next.addFirst(node);
+                    leader = node;
                     return answer;
                 }
             } catch (CompletionException failure) {
-                obstacles.put(node, NoAnswerException.why(failure));
+                search.failed(node, NoAnswerException.why(failure), sentNanos);
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(search.nextPause().toMillis());
         }
-        throw new CommandException(
-                ExitCode.NO_LEADER,
-                "no node leads, so see that a majority of the members runs: "
-                        + obstacles.entrySet().stream()
-                                .map(entry -> entry.getKey() + " " + entry.getValue())
-                                .collect(Collectors.joining(", ")));
+        throw new CommandException(ExitCode.NO_LEADER, search.failure());
+    }
+
+    /** Sends the request. Before the first one, warns if the cluster ignores the credentials. */
+    private Response send(HostPort node, Request request) {
+        if (calls.hasCredentials() && !areCredentialsChecked) {
+            Response caller =
+                    calls.sendToLeader(node, IgnoredCredentials.QUESTION, ANSWER_TIMEOUT).join();
+            if (caller instanceof Response.NotLeader || isRefused(caller, ErrorCode.DENIED)) {
+                return caller;
+            }
+            areCredentialsChecked = caller instanceof Response.Users;
+            IgnoredCredentials.warning(calls.login(), caller).ifPresent(LOG::warn);
+        }
+        return calls.sendToLeader(node, request, ANSWER_TIMEOUT).join();
     }
 
     /**
@@ -109,15 +118,6 @@ final class LeaderCalls implements AutoCloseable {
     @Override
     public void close() {
         calls.close();
-    }
-
-    /** Asks the node at that address next, if there is one. */
-    private boolean follow(String leader) {
-        if (leader.isEmpty()) {
-            return false;
-        }
-        next.addFirst(HostPort.parse(leader));
-        return true;
     }
 
     static boolean isRefused(Response answer, ErrorCode code) {

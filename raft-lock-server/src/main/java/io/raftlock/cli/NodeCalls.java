@@ -39,8 +39,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Sends requests to nodes, each on a connection of its own: a node of an older version closes it at
- * a request that it does not know. Only inspections, which come in long series, use a connection
- * again. For use by any thread.
+ * a request that it does not know. Only inspections, which come in long series, and requests for
+ * the leader use a connection again. For use by any thread.
  */
 final class NodeCalls implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -49,22 +49,37 @@ final class NodeCalls implements AutoCloseable {
     private final @Nullable Login login;
     private final @Nullable TlsClient tls;
     private final boolean isTlsOptional;
+    private final boolean hasCertificate;
     private final Map<HostPort, Conversation> idle = new ConcurrentHashMap<>();
 
     /** Asks as nobody in particular, and without TLS. */
     NodeCalls() {
-        this(null, null, false);
+        this(null, null, false, false);
     }
 
     /**
      * @param login null for nobody in particular
      * @param tls null for connections without it
      * @param isTlsOptional whether nodes that do not speak it are asked without
+     * @param hasCertificate whether the TLS client shows one
      */
-    NodeCalls(@Nullable Login login, @Nullable TlsClient tls, boolean isTlsOptional) {
+    NodeCalls(
+            @Nullable Login login,
+            @Nullable TlsClient tls,
+            boolean isTlsOptional,
+            boolean hasCertificate) {
+        this.hasCertificate = hasCertificate;
         this.login = login;
         this.tls = tls;
         this.isTlsOptional = isTlsOptional;
+    }
+
+    @Nullable Login login() {
+        return login;
+    }
+
+    boolean hasCredentials() {
+        return login != null || hasCertificate;
     }
 
     /**
@@ -72,11 +87,24 @@ final class NodeCalls implements AutoCloseable {
      * The node may have received the request even so.
      */
     CompletableFuture<Response> send(HostPort node, Request request, Duration timeout) {
-        return send(node, request, timeout, tls)
+        return send(node, request, timeout, request instanceof Request.Inspection);
+    }
+
+    /**
+     * Like {@link #send}, but keeps the connection if the node serves the request: through a load
+     * balancer, a new one may lead to another node.
+     */
+    CompletableFuture<Response> sendToLeader(HostPort node, Request request, Duration timeout) {
+        return send(node, request, timeout, true);
+    }
+
+    private CompletableFuture<Response> send(
+            HostPort node, Request request, Duration timeout, boolean isKept) {
+        return send(node, request, timeout, isKept, tls)
                 .exceptionallyCompose(
                         failure ->
                                 isTlsOptional && TlsFailure.isClosed(failure)
-                                        ? send(node, request, timeout, null)
+                                        ? send(node, request, timeout, isKept, null)
                                         : CompletableFuture.failedFuture(failure))
                 .exceptionally(
                         failure -> {
@@ -85,8 +113,11 @@ final class NodeCalls implements AutoCloseable {
     }
 
     private CompletableFuture<Response> send(
-            HostPort node, Request request, Duration timeout, @Nullable TlsClient with) {
-        boolean isKept = request instanceof Request.Inspection;
+            HostPort node,
+            Request request,
+            Duration timeout,
+            boolean isKept,
+            @Nullable TlsClient with) {
         Conversation kept = isKept ? idle.remove(node) : null;
         Conversation conversation =
                 kept != null && kept.channel().isActive()
@@ -100,7 +131,9 @@ final class NodeCalls implements AutoCloseable {
                             boolean isUsable =
                                     isKept
                                             && failure == null
-                                            && !(answer instanceof Response.Refused);
+                                            && !(answer instanceof Response.Refused)
+                                            && !(answer instanceof Response.NotLeader)
+                                            && !(answer instanceof Response.Unknown);
                             if (!isUsable || idle.putIfAbsent(node, conversation) != null) {
                                 conversation.channel().close();
                             }

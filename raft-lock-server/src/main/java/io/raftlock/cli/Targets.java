@@ -111,7 +111,7 @@ final class Targets {
     NodeCalls calls(@Nullable UserOptions user) {
         Login login = UserOptions.loginOf(user);
         if (!isEncrypted()) {
-            return new NodeCalls(login, null, false);
+            return new NodeCalls(login, null, false, false);
         }
         Path trusted = trusted();
         try {
@@ -122,7 +122,8 @@ final class Targets {
                                     ? PeerTrust.ofPlatform()
                                     : PeerTrust.of(new PemFile(trusted).certificates()),
                             certificate == null ? null : Identity.read(certificate, requiredKey())),
-                    isTlsOptional());
+                    isTlsOptional(),
+                    certificate != null);
         } catch (IllegalArgumentException wrong) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
         }

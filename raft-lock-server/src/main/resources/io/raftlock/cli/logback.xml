@@ -11,6 +11,7 @@
   <logger name="com.alipay" level="ERROR"/>
   <!-- The commands report what the client warns of. -->
   <logger name="io.raftlock.client" level="ERROR"/>
+  <logger name="io.raftlock.client.CredentialsCheck" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

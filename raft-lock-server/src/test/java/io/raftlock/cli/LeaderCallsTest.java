@@ -1,0 +1,138 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.config.HostPort;
+import io.raftlock.testkit.cluster.ScriptedNode;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Requests for the leader through a load balancer, and with credentials. */
+class LeaderCallsTest {
+    private static final Request READ = new Request.ReadBackup("secret", 0, 0);
+    private static final Response SERVED = new Response.Done();
+    private static final Response WELCOME = new Response.Welcome(2, "n1");
+
+    private final AtomicInteger connections = new AtomicInteger();
+
+    /** Acts as a balancer that picks the leader for each fifth connection. */
+    private ScriptedNode balancer(String leaderAddress) {
+        return new ScriptedNode(
+                request -> {
+                    if (request instanceof Request.Hello) {
+                        connections.incrementAndGet();
+                        return Optional.of(WELCOME);
+                    }
+                    return Optional.of(
+                            connections.get() % 5 == 0
+                                    ? SERVED
+                                    : new Response.NotLeader(leaderAddress));
+                });
+    }
+
+    private static List<HostPort> addressOf(ScriptedNode node) {
+        return List.of(HostPort.parse(node.address()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theConnectionThatReachesTheLeaderIsFoundAndKept(boolean isInspection) throws Exception {
+        Request request = isInspection ? new Request.DescribeCaller("") : READ;
+        try (ScriptedNode balancer = balancer(TestPorts.unusedAddress());
+                LeaderCalls leader = new LeaderCalls(new NodeCalls(), addressOf(balancer))) {
+            for (int part = 0; part < 3; part++) {
+                assertThat(leader.ask(request)).isEqualTo(SERVED);
+            }
+            assertThat(connections).hasValue(5);
+        }
+    }
+
+    @Test
+    void anAddressThatWasSlowToFailIsNotTriedAgainSoon() {
+        HostPort balancer = HostPort.parse("balancer:7401");
+        HostPort leader = HostPort.parse("n1:7401");
+        LeaderSearch search = new LeaderSearch(List.of(balancer), null);
+        search.notLeader(search.next(), leader.toString());
+        assertThat(search.next()).isEqualTo(leader);
+        search.failed(leader, "timed out", System.nanoTime() - Duration.ofMinutes(1).toNanos());
+        search.notLeader(search.next(), leader.toString());
+        assertThat(search.next()).isEqualTo(balancer);
+    }
+
+    @Test
+    void sessionAffinityIsNamedAsAPossibleCause() throws IOException {
+        String unreachable = TestPorts.unusedAddress();
+        HostPort balancer = HostPort.parse("balancer:7401");
+        LeaderSearch search = new LeaderSearch(List.of(balancer), null);
+        search.notLeader(search.next(), unreachable);
+        search.failed(search.next(), "Connection refused", System.nanoTime());
+        assertThat(search.failure())
+                .startsWith("the leader at " + unreachable + " is unreachable")
+                .contains("session affinity", "balancer:7401 does not lead");
+    }
+
+    @Test
+    void aClusterWithoutALeaderIsAskedAtTheUsualPace() {
+        try (ScriptedNode balancer = balancer("");
+                LeaderCalls leader =
+                        new LeaderCalls(
+                                new NodeCalls(), addressOf(balancer), Duration.ofMillis(500))) {
+            assertThatThrownBy(() -> leader.ask(READ)).hasMessageStartingWith("no node leads");
+            assertThat(connections).hasValueLessThan(4);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"anyone, false, 1", "anyone, true, 1", "ops, false, 0", "ops, true, 0"})
+    void ignoredCredentialsCauseOneWarning(String servedAs, boolean byCertificate, int warnings)
+            throws InterruptedException {
+        Response caller = new Response.Users(List.of(new Response.User(servedAs, true, List.of())));
+        Login login = byCertificate ? null : new Login("ops", "secret");
+        Logger logger = (Logger) LoggerFactory.getLogger(LeaderCalls.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try (ScriptedNode node =
+                        new ScriptedNode(
+                                request ->
+                                        Optional.of(
+                                                switch (request.kind()) {
+                                                    case HELLO -> WELCOME;
+                                                    case DESCRIBE_CALLER -> caller;
+                                                    default -> SERVED;
+                                                }));
+                LeaderCalls leader =
+                        new LeaderCalls(
+                                new NodeCalls(login, null, false, byCertificate),
+                                addressOf(node))) {
+            assertThat(leader.ask(READ)).isEqualTo(SERVED);
+            assertThat(leader.ask(READ)).isEqualTo(SERVED);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+        assertThat(log.list)
+                .hasSize(warnings)
+                .allMatch(event -> event.getFormattedMessage().contains("has no users"));
+    }
+}
