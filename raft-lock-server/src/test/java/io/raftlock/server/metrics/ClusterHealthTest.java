@@ -33,7 +33,8 @@ class ClusterHealthTest {
     void onlyVotersThatAnswerCount(
             String members, int voters, int awaited, int tolerance, int configured) {
         List<MemberView> views = new ArrayList<>();
-        for (char letter : members.toCharArray()) {
+        for (int at = 0; at < members.length(); at++) {
+            char letter = members.charAt(at);
             MemberState state =
                     switch (Character.toUpperCase(letter)) {
                         case 'A' -> MemberState.AWAITED;
