@@ -24,6 +24,10 @@ admin-address: 127.0.0.1:7501
 # Locks over HTTP, and the console for a browser: http://127.0.0.1:7601/
 api-address: 127.0.0.1:7601
 
+# Whether nodes without data may bootstrap a new cluster. Set it to false after the first start, so
+# that the loss of all disks does not go unnoticed.
+# bootstrap: true
+
 # All nodes, with the addresses at which the others and the clients reach them. The same list on
 # every node. It counts for the first start only: "raft-lock members" changes a running cluster.
 members:

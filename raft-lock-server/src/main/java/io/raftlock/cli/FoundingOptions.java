@@ -51,7 +51,7 @@ final class FoundingOptions {
                     "--above: found %d, expected a token from 0 to %d"
                             .formatted(above, FirstState.MAX_BASE));
         }
-        return ConfigLoader.load(file);
+        return ConfigLoader.of(file).node().server();
     }
 
     /** Returns what tokens start above. */

@@ -5,7 +5,7 @@ import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 
@@ -51,8 +51,8 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ServerConfig checked = configure();
-        checked.warnings().forEach(LOG::warn);
+        NodeConfig checked = configure();
+        checked.server().warnings().forEach(LOG::warn);
         try {
             start(checked).awaitStop();
             return exitCode;
@@ -67,10 +67,10 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private ServerConfig configure() {
+    private NodeConfig configure() {
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misspelt(System.getenv().keySet()).forEach(LOG::warn);
-        ServerConfig checked = loader.config();
+        NodeConfig checked = loader.node();
         try {
             Preflight.check(checked);
         } catch (ConfigException wrong) {
@@ -85,7 +85,7 @@ final class ServerCommand implements Callable<Integer> {
         return checked;
     }
 
-    private RaftLockServer start(ServerConfig checked) throws NodeStartException {
+    private RaftLockServer start(NodeConfig checked) throws NodeStartException {
         Thread hook = new Thread(this::stop, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try {

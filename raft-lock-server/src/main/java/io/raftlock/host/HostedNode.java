@@ -3,7 +3,7 @@ package io.raftlock.host;
 import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigOptions;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
@@ -29,7 +29,7 @@ public final class HostedNode {
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
-    private final ServerConfig config;
+    private final NodeConfig config;
     private final BiConsumer<String, Throwable> failed;
     private final Thread starting = daemon("raft-lock-start", this::run);
 
@@ -46,7 +46,7 @@ public final class HostedNode {
     /** Why the node has ended or is about to; empty before that. */
     private volatile String end = "";
 
-    private HostedNode(ServerConfig config, BiConsumer<String, Throwable> failed) {
+    private HostedNode(NodeConfig config, BiConsumer<String, Throwable> failed) {
         this.config = config;
         this.failed = failed;
     }
@@ -61,7 +61,7 @@ public final class HostedNode {
      */
     public static HostedNode start(
             Map<String, String> options, BiConsumer<String, Throwable> failed) throws Exception {
-        ServerConfig config = ConfigOptions.read(options);
+        NodeConfig config = ConfigOptions.readNode(options);
         Preflight.check(config);
         HostedNode node = new HostedNode(config, failed);
         node.start();
@@ -128,7 +128,7 @@ public final class HostedNode {
 
     private void tell(String what, Throwable cause) {
         end = "has failed: " + what;
-        LOG.error("node {} cannot go on and has ended: {}", config.nodeId(), what, cause);
+        LOG.error("node {} cannot go on and has ended: {}", config.server().nodeId(), what, cause);
         failed.accept(what, cause);
     }
 
@@ -140,11 +140,11 @@ public final class HostedNode {
     /** Returns one line on what the node does. */
     public String status() {
         if (!end.isEmpty()) {
-            return config.nodeId() + ' ' + end;
+            return config.server().nodeId() + ' ' + end;
         }
         return isRunning()
                 ? running.join().health().text()
-                : config.nodeId() + " waits for other members";
+                : config.server().nodeId() + " waits for other members";
     }
 
     private boolean isRunning() {
@@ -166,7 +166,8 @@ public final class HostedNode {
             Thread.currentThread().interrupt();
         }
         if (stopping.isAlive()) {
-            LOG.warn("node {} has not stopped yet, and goes on trying to", config.nodeId());
+            LOG.warn(
+                    "node {} has not stopped yet, and goes on trying to", config.server().nodeId());
         }
     }
 
@@ -178,7 +179,7 @@ public final class HostedNode {
         try {
             running.join().close();
         } catch (CompletionException notStarted) {
-            LOG.debug("node {} had not started", config.nodeId(), notStarted);
+            LOG.debug("node {} had not started", config.server().nodeId(), notStarted);
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
@@ -25,7 +26,8 @@ public final class Preflight {
      *
      * @throws ConfigException naming the first key whose value cannot be used
      */
-    public static void check(ServerConfig config) {
+    public static void check(NodeConfig whole) {
+        ServerConfig config = whole.server();
         requireFree("raft-address", config.raftAddress());
         requireFree("client-address", config.clientAddress());
         config.adminAddress().ifPresent(address -> requireFree("admin-address", address));

@@ -6,6 +6,7 @@ import io.raftlock.server.api.ApiListener;
 import io.raftlock.server.backup.Backups;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ServerMetrics;
@@ -63,15 +64,15 @@ public final class RaftLockServer implements AutoCloseable {
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
 
-    private RaftLockServer(ServerConfig config, long stateLimitBytes, FatalHandler fatal) {
-        this.config = config;
+    private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
+        config = whole.server();
         this.stateLimitBytes = stateLimitBytes;
         tls = config.tls().map(files -> new NodeTls(files, hosts(config.self()))).orElse(null);
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatal.fatal("the tick thread failed", failure));
-        group = new RaftGroup(settings(config, security()), fatal);
+        group = new RaftGroup(settings(whole, security()), fatal);
         backups =
                 new Backups(
                         config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
@@ -124,25 +125,30 @@ public final class RaftLockServer implements AutoCloseable {
      * @param fatal told when the node cannot go on and has to end
      * @throws NodeStartException if the node cannot start; none of its threads is left then
      */
-    public static RaftLockServer start(ServerConfig config, FatalHandler fatal)
+    public static RaftLockServer start(NodeConfig config, FatalHandler fatal)
             throws NodeStartException {
         return start(config, StateLimit.ofOwnHeap(), fatal);
     }
 
+    /** Like {@link #start(NodeConfig, FatalHandler)}, with the defaults for all other settings. */
+    public static RaftLockServer start(ServerConfig config, FatalHandler fatal)
+            throws NodeStartException {
+        return start(NodeConfig.of(config), fatal);
+    }
+
     /**
-     * Like {@link #start(ServerConfig, FatalHandler)}, for a node that shares its heap with an
+     * Like {@link #start(NodeConfig, FatalHandler)}, for a node that shares its heap with an
      * application.
      */
-    public static RaftLockServer startEmbedded(ServerConfig config, FatalHandler fatal)
+    public static RaftLockServer startEmbedded(NodeConfig config, FatalHandler fatal)
             throws NodeStartException {
         return start(config, StateLimit.ofSharedHeap(), fatal);
     }
 
     private static RaftLockServer start(
-            ServerConfig config, long defaultStateBytes, FatalHandler fatal)
+            NodeConfig config, long defaultStateBytes, FatalHandler fatal)
             throws NodeStartException {
-        RaftLockServer server =
-                create(config, config.limits().stateBytesOr(defaultStateBytes), fatal);
+        RaftLockServer server = create(config, config.stateBytesOr(defaultStateBytes), fatal);
         try {
             server.start();
         } catch (NodeStartException failure) {
@@ -153,8 +159,7 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     private static RaftLockServer create(
-            ServerConfig config, long stateLimitBytes, FatalHandler fatal)
-            throws NodeStartException {
+            NodeConfig config, long stateLimitBytes, FatalHandler fatal) throws NodeStartException {
         try {
             return new RaftLockServer(config, stateLimitBytes, fatal);
         } catch (ConfigException wrong) {
@@ -267,7 +272,8 @@ public final class RaftLockServer implements AutoCloseable {
                 failure);
     }
 
-    private static GroupSettings settings(ServerConfig config, TransportSecurity security) {
+    private static GroupSettings settings(NodeConfig whole, TransportSecurity security) {
+        ServerConfig config = whole.server();
         return new GroupSettings(
                 config.cluster(),
                 config.nodeId(),
@@ -283,7 +289,8 @@ public final class RaftLockServer implements AutoCloseable {
                         (int) config.snapshot().interval().toSeconds(),
                         config.snapshot().margin(),
                         Tuning.DEFAULT.entriesInFlight(),
-                        config.limits().outstandingCommands()));
+                        config.limits().outstandingCommands()),
+                whole.mayBootstrap());
     }
 
     private static Member member(ServerConfig.Member member) {

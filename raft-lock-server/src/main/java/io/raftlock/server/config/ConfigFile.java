@@ -23,6 +23,7 @@ record ConfigFile(
         @Nullable SnapshotEntry snapshot,
         @Nullable TlsEntry tls,
         @Nullable String insecure,
+        @Nullable String bootstrap,
         @Nullable String logLevel) {
 
     record MemberEntry(@Nullable String id, @Nullable String raft, @Nullable String client) {}
@@ -39,7 +40,8 @@ record ConfigFile(
             @Nullable String certificate,
             @Nullable String key,
             @Nullable String authority,
-            @Nullable String mode) {}
+            @Nullable String mode,
+            @Nullable String requireExtendedKeyUsage) {}
 
     record SnapshotEntry(@Nullable String interval, @Nullable String margin) {}
 }

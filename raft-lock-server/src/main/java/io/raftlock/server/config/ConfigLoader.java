@@ -43,7 +43,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads and checks the whole configuration.
+     * Reads and checks a configuration, as {@link #config} does.
      *
      * @throws ConfigException if the file cannot be read or anything in it is wrong
      */
@@ -87,11 +87,21 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns all that a node needs.
+     * Like {@link #node}, but refuses the keys that a {@link ServerConfig} cannot carry.
      *
      * @throws ConfigException if any value is wrong
      */
     public ServerConfig config() {
+        NodeConfig whole = node();
+        return read(found -> whole.serverAlone());
+    }
+
+    /**
+     * Returns all that a node needs.
+     *
+     * @throws ConfigException if any value is wrong
+     */
+    public NodeConfig node() {
         if (yaml == null && variables.keys().isEmpty()) {
             throw new ConfigException(
                     "--config",

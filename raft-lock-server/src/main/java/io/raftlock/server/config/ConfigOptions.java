@@ -28,11 +28,20 @@ public final class ConfigOptions {
     }
 
     /**
-     * Converts and checks all options.
+     * Like {@link #readNode}, but refuses the options that a {@link ServerConfig} cannot carry.
      *
      * @throws ConfigException naming the first key that is unknown, missing or has a wrong value
      */
     public static ServerConfig read(Map<String, String> options) {
+        return readNode(options).serverAlone();
+    }
+
+    /**
+     * Converts and checks all options.
+     *
+     * @throws ConfigException naming the first key that is unknown, missing or has a wrong value
+     */
+    public static NodeConfig readNode(Map<String, String> options) {
         ConfigOptions reader = new ConfigOptions(options);
         ConfigFile found = reader.read();
         reader.refuseUnknown();
@@ -56,10 +65,11 @@ public final class ConfigOptions {
                         value("limits.connections"),
                         value("limits.outstanding-commands"),
                         value("limits.low-disk-mib"),
-                        value("limits.state-mib")),
+                        value(NodeConfig.STATE_MIB)),
                 new SnapshotEntry(value("snapshot.interval"), value("snapshot.margin")),
                 tls(),
                 value("insecure"),
+                value(NodeConfig.BOOTSTRAP),
                 // The program has its own logging.
                 null);
     }
@@ -70,7 +80,8 @@ public final class ConfigOptions {
                         value("tls.certificate"),
                         value("tls.key"),
                         value("tls.authority"),
-                        value("tls.mode"));
+                        value("tls.mode"),
+                        value(NodeConfig.EXTENDED_KEY_USAGE));
         return options.keySet().stream().anyMatch(key -> key.startsWith("tls.")) ? entry : null;
     }
 

@@ -44,7 +44,25 @@ final class ConfigValues {
      * @param folder where a relative data directory starts
      * @throws ConfigException naming the first key with a wrong value
      */
-    ServerConfig of(ConfigFile found, Path folder) {
+    NodeConfig of(ConfigFile found, Path folder) {
+        LimitsEntry limits = found.limits();
+        TlsEntry tls = found.tls();
+        return new NodeConfig(
+                server(found, folder),
+                optional(
+                        NodeConfig.STATE_MIB,
+                        limits == null ? null : limits.stateMib(),
+                        ConfigValues::number,
+                        0),
+                optional(NodeConfig.BOOTSTRAP, found.bootstrap(), ConfigValues::truth, true),
+                optional(
+                        NodeConfig.EXTENDED_KEY_USAGE,
+                        tls == null ? null : tls.requireExtendedKeyUsage(),
+                        ConfigValues::truth,
+                        true));
+    }
+
+    private ServerConfig server(ConfigFile found, Path folder) {
         String nodeId = required("node-id", found.nodeId(), "the id of one of the members", TEXT);
         String cluster = optional("cluster", found.cluster(), TEXT, ServerConfig.DEFAULT_CLUSTER);
         Path dataDir =
@@ -234,12 +252,7 @@ final class ConfigValues {
                                 "limits.low-disk-mib",
                                 entry.lowDiskMib(),
                                 ConfigValues::number,
-                                defaults.lowDiskMib()),
-                        optional(
-                                "limits.state-mib",
-                                entry.stateMib(),
-                                ConfigValues::number,
-                                defaults.stateMib()));
+                                defaults.lowDiskMib()));
     }
 
     private Snapshots snapshots(@Nullable SnapshotEntry entry) {

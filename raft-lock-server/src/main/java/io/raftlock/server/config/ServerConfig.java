@@ -167,14 +167,12 @@ public record ServerConfig(
      * @param connections of clients; further ones evict a stranger, or are refused
      * @param outstandingCommands in flight; beyond that clients are told to retry later
      * @param lowDiskMib free disk space below which the node gives up leadership; 0 for never
-     * @param stateMib heap for the state, beyond which a leader refuses to add to it; 0 for a share
-     *     of the heap
      */
-    public record Limits(int connections, int outstandingCommands, int lowDiskMib, int stateMib) {
-        static final Limits DEFAULT = new Limits(10_000, 16_384, 256, 0);
+    public record Limits(int connections, int outstandingCommands, int lowDiskMib) {
+        static final Limits DEFAULT = new Limits(10_000, 16_384, 256);
         private static final int MAX_CONNECTIONS = 100_000;
         private static final int MAX_OUTSTANDING_COMMANDS = 65_536;
-        private static final int MAX_MIB = 1 << 20;
+        private static final int MAX_LOW_DISK_MIB = 1 << 20;
 
         public Limits {
             requireWithin("limits.connections", connections, 1, MAX_CONNECTIONS);
@@ -183,13 +181,7 @@ public record ServerConfig(
                     outstandingCommands,
                     1,
                     MAX_OUTSTANDING_COMMANDS);
-            requireWithin("limits.low-disk-mib", lowDiskMib, 0, MAX_MIB);
-            requireWithin("limits.state-mib", stateMib, 0, MAX_MIB);
-        }
-
-        /** Returns the heap that the state may take, or the given number if none is set. */
-        public long stateBytesOr(long otherwise) {
-            return stateMib == 0 ? otherwise : (long) stateMib << 20;
+            requireWithin("limits.low-disk-mib", lowDiskMib, 0, MAX_LOW_DISK_MIB);
         }
 
         public long lowDiskBytes() {

@@ -14,6 +14,7 @@ import java.util.List;
  * @param members the voters that a new cluster starts with; later, where the node may find others
  * @param storage where the node keeps its data
  * @param network how the node talks to its peers
+ * @param mayBootstrap whether a node without data may help to bootstrap a new cluster
  */
 public record GroupSettings(
         String cluster,
@@ -21,7 +22,8 @@ public record GroupSettings(
         List<Member> members,
         Storage storage,
         Network network,
-        Tuning tuning) {
+        Tuning tuning,
+        boolean mayBootstrap) {
 
     /**
      * Where a node keeps its log, vote and snapshots.

@@ -47,7 +47,7 @@ class ConfigVariablesTest {
 
     @Test
     void everyKeyHasAVariableThatMeansTheSame() throws IOException {
-        ServerConfig expected =
+        NodeConfig expected =
                 with(FILE
                                 + """
                 cluster: locks
@@ -59,25 +59,35 @@ class ConfigVariablesTest {
                 admin-secret: long-enough
                 limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7, state-mib: 4}
                 snapshot: {interval: 8s, margin: 9}
-                tls: {certificate: /c, key: /k, authority: /a, mode: optional}
+                tls: {certificate: /c, key: /k, authority: /a, mode: optional,
+                      require-extended-key-usage: false}
                 insecure: true
+                bootstrap: false
                 """)
-                        .config();
+                        .node();
         set(REQUIRED);
         set(
                 """
                 CLUSTER=locks RAFT_ADDRESS=0.0.0.0:1 CLIENT_ADDRESS=0.0.0.0:2 ADMIN_ADDRESS=a:3
                 API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
-                LIMITS_STATE_MIB=4
+                LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG API_HOSTS=A.example,b
                 """);
 
-        assertThat(withoutFile().config()).isEqualTo(expected);
+        assertThat(withoutFile().node()).usingRecursiveComparison().isEqualTo(expected);
+        assertThat(expected.mayBootstrap()).isFalse();
+        assertThat(expected.stateBytesOr(0)).isEqualTo(4 << 20);
         assertThat(withoutFile().logLevel()).contains(LogLevel.DEBUG);
         assertThat(withoutFile().keysFromVariables()).isEqualTo(ConfigVariables.KEYS);
         assertThat(withoutFile().misspelt(environment.keySet())).isEmpty();
+    }
+
+    @Test
+    void aSettingThatAServerConfigCannotCarryIsNotDroppedSilently() throws IOException {
+        ConfigLoader loader = with(FILE + "bootstrap: false\n");
+        assertThatThrownBy(loader::config).hasMessageContainingAll("bootstrap", "NodeConfig");
     }
 
     @Test

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
  *
  * @param nodeId of this node
  * @param newCluster draws the id of a new cluster
+ * @param isAllowed whether this node may help to bootstrap a cluster; it may always join one
  */
-record Bootstrap(String nodeId, Supplier<String> newCluster) {
+record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) {
 
     /** A peer's answer: its introduction, or null and the reason why there is none. */
     record Answer(@Nullable Introduction introduction, String failure) {
@@ -56,6 +57,9 @@ record Bootstrap(String nodeId, Supplier<String> newCluster) {
          */
         record AwaitAddition(boolean isExpected) implements Step {}
 
+        /** No member answers, and this node must not bootstrap: ask again a little later. */
+        record AwaitCluster() implements Step {}
+
         /** Save this enrollment, and start. */
         record Join(Enrollment member) implements Step {}
 
@@ -79,6 +83,9 @@ record Bootstrap(String nodeId, Supplier<String> newCluster) {
         Step decided = joinOrRefuse(own, answers);
         if (decided != null) {
             return decided;
+        }
+        if (!isAllowed || !own.hasSeenNoCluster()) {
+            return new Step.AwaitCluster();
         }
         List<MemberRecord> invited = new ArrayList<>();
         for (MemberRecord member : own.members()) {

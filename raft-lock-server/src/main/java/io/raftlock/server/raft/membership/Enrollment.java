@@ -66,6 +66,13 @@ record Enrollment(
         return state == State.MEMBER;
     }
 
+    /**
+     * Whether a bootstrap is still possible: a node that has seen a cluster must not replace it.
+     */
+    boolean hasSeenNoCluster() {
+        return state == State.EMPTY || state == State.INVITED;
+    }
+
     /** Returns the newest member with that id. */
     Optional<MemberRecord> member(String id) {
         return members.stream()

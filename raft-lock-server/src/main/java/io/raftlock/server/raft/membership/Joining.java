@@ -68,6 +68,7 @@ public final class Joining {
                 new MemberRegistry(
                         settings.cluster(),
                         settings.nodeId(),
+                        settings.mayBootstrap(),
                         readEnrollment(),
                         this::save,
                         removed);
@@ -277,7 +278,8 @@ public final class Joining {
 
     private void bootstrap(Inquiry inquiry, BooleanSupplier isStopped)
             throws NodeStartException, IOException {
-        Bootstrap bootstrap = new Bootstrap(settings.nodeId(), Enrollment::randomId);
+        Bootstrap bootstrap =
+                new Bootstrap(settings.nodeId(), Enrollment::randomId, settings.mayBootstrap());
         while (!registry.now().isMember()) {
             Enrollment own = registry.now();
             Step step = bootstrap.next(own, inquiry.ask(others(), registry.own()));
@@ -292,6 +294,9 @@ public final class Joining {
                 logWait(
                         "A new cluster needs all its members once: node %s waits for %s"
                                 .formatted(settings.nodeId(), wait.forWhat()));
+                pause(isStopped);
+            } else if (step instanceof Step.AwaitCluster) {
+                logWait(noCluster());
                 pause(isStopped);
             } else if (step instanceof Step.AwaitAddition awaited) {
                 registry.become(own, own.as(State.WAITING, "", own.members()));
@@ -314,6 +319,14 @@ public final class Joining {
                                 + " members replace %s\" and start the node again (docs/operations.md, \"A disk"
                                 + " is lost\")")
                         .formatted(settings.nodeId(), root, refusal.member(), settings.nodeId()));
+    }
+
+    private String noCluster() {
+        return ("Node %s has no data and finds no member of its cluster: start a member that has its"
+                        + " data, or restore a backup. A new cluster would have no users and lower tokens; to bootstrap one anyway, %s")
+                .formatted(
+                        settings.nodeId(),
+                        settings.mayBootstrap() ? "empty " + root : "set \"bootstrap\" to true");
     }
 
     private String expected() {

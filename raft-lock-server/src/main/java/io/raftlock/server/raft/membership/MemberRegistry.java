@@ -42,6 +42,7 @@ public final class MemberRegistry implements Introductions {
 
     private final String group;
     private final String nodeId;
+    private final boolean mayBootstrap;
     private final Disk disk;
     private final Runnable removed;
     private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
@@ -52,9 +53,16 @@ public final class MemberRegistry implements Introductions {
     /**
      * @param removed called once, when the node learns that it was removed from its cluster
      */
-    MemberRegistry(String group, String nodeId, Enrollment now, Disk disk, Runnable removed) {
+    MemberRegistry(
+            String group,
+            String nodeId,
+            boolean mayBootstrap,
+            Enrollment now,
+            Disk disk,
+            Runnable removed) {
         this.group = group;
         this.nodeId = nodeId;
+        this.mayBootstrap = mayBootstrap;
         this.now = now;
         this.disk = disk;
         this.removed = removed;
@@ -177,8 +185,8 @@ public final class MemberRegistry implements Introductions {
     /** Saves the invitation before it is answered; if that fails, the node is not invited. */
     private synchronized void accept(Introduction first) {
         Enrollment draft = first.enrollment();
-        if (now.isMember()
-                || now.state() == State.REMOVED
+        if (!mayBootstrap
+                || !now.hasSeenNoCluster()
                 || !first.group().equals(group)
                 || !Bootstrap.isFirst(first.nodeId(), now)
                 || !draft.hasSameAddresses(now)

@@ -146,7 +146,8 @@ class LostDiskTest {
                             moved.members,
                             old.storage(),
                             old.network(),
-                            old.tuning());
+                            old.tuning(),
+                            true);
             RaftGroup node = new RaftGroup(settings, (what, cause) -> {});
             assertThatThrownBy(() -> group.startAsItIs("n1", node))
                     .isInstanceOf(NodeStartException.class)

@@ -77,7 +77,8 @@ class RaftGroupTest {
                             Stream.concat(group.members.stream(), Stream.of(added)).toList(),
                             before.storage(),
                             before.network(),
-                            before.tuning());
+                            before.tuning(),
+                            true);
             RaftGroup node = new RaftGroup(grown, (what, cause) -> group.fatal.add(what));
             assertThat(node.memberAddresses()).isEmpty();
             group.start("n1", node);

@@ -200,7 +200,8 @@ public final class TestGroup implements AutoCloseable {
                         .toList(),
                 new GroupSettings.Storage(data(id), LOW_BYTES),
                 new GroupSettings.Network("", TransportSecurity.PLAIN, this::fate),
-                tuning);
+                tuning,
+                true);
     }
 
     /** Drops all messages between this node and the others from now on. */

@@ -52,7 +52,8 @@ class BootstrapTest {
             Enrollment now =
                     disks.getOrDefault(
                             id, new Enrollment(State.EMPTY, "disk" + ++drawn, "", addresses()));
-            running.put(id, new MemberRegistry("c", id, now, next -> save(id, next), () -> {}));
+            running.put(
+                    id, new MemberRegistry("c", id, true, now, next -> save(id, next), () -> {}));
         }
 
         void loseDisk(String id) {
@@ -96,7 +97,8 @@ class BootstrapTest {
             MemberRegistry own = running.get(id);
             Enrollment before = own.now();
             Step step =
-                    new Bootstrap(id, () -> "cluster" + ++drawn).next(before, tell(id, own.own()));
+                    new Bootstrap(id, () -> "cluster" + ++drawn, true)
+                            .next(before, tell(id, own.own()));
             try {
                 if (step instanceof Step.Join join) {
                     own.become(before, join.member());
@@ -241,6 +243,7 @@ class BootstrapTest {
                 new MemberRegistry(
                         "c",
                         "n2",
+                        true,
                         new Enrollment(State.EMPTY, "d", "", others),
                         next -> {},
                         () -> {}));
@@ -256,7 +259,7 @@ class BootstrapTest {
         Enrollment saved =
                 new Enrollment(State.MEMBER, "d", "x", List.of(member("n1", "n1.test:7101", "d")))
                         .with(LogPosition.of(1, 0).value(), List.of(member("n1", "a:1", "d")));
-        MemberRegistry registry = new MemberRegistry("c", "n1", saved, next -> {}, () -> {});
+        MemberRegistry registry = new MemberRegistry("c", "n1", true, saved, next -> {}, () -> {});
         assertThat(registry.saved().voters()).hasSize(1);
         assertThat(registry.saved().version()).isBetween(1L, LogPosition.of(1, 0).value() - 1);
     }
@@ -267,7 +270,7 @@ class BootstrapTest {
         List<MemberRecord> four = new ArrayList<>(addresses());
         four.add(member("n4", "n4.test:7101", ""));
         Enrollment fourth = new Enrollment(State.EMPTY, "d4", "", four);
-        Bootstrap bootstrap = new Bootstrap("n4", () -> "x");
+        Bootstrap bootstrap = new Bootstrap("n4", () -> "x", true);
         assertThat(bootstrap.next(fourth, nodes.tell("n4", "")))
                 .isEqualTo(new Step.AwaitAddition(false));
 
@@ -313,7 +316,8 @@ class BootstrapTest {
         nodes.loseDisk("n1");
         nodes.start("n1");
         Enrollment other = nodes.running.get("n2").now();
-        nodes.running.put("n2", new MemberRegistry("other", "n2", other, next -> {}, () -> {}));
+        nodes.running.put(
+                "n2", new MemberRegistry("other", "n2", true, other, next -> {}, () -> {}));
         nodes.running.remove("n3");
         assertThat(nodes.turn("n1"))
                 .isInstanceOfSatisfying(

@@ -1,0 +1,80 @@
+package io.raftlock.server.config;
+
+/**
+ * The whole configuration of a node: a {@link ServerConfig}, and the settings that came after it.
+ * New keys belong here, because a public record cannot gain components without breaking programs.
+ */
+public final class NodeConfig {
+    static final String STATE_MIB = "limits.state-mib";
+    static final String BOOTSTRAP = "bootstrap";
+    static final String EXTENDED_KEY_USAGE = "tls.require-extended-key-usage";
+
+    private static final int MAX_STATE_MIB = 1 << 20;
+
+    private final ServerConfig server;
+    private final int stateMib;
+    private final boolean mayBootstrap;
+    private final boolean requiresExtendedKeyUsage;
+
+    NodeConfig(
+            ServerConfig server,
+            int stateMib,
+            boolean mayBootstrap,
+            boolean requiresExtendedKeyUsage) {
+        if (stateMib < 0 || stateMib > MAX_STATE_MIB) {
+            throw new ConfigException(
+                    STATE_MIB,
+                    "found %d, expected a number from 0 to %d".formatted(stateMib, MAX_STATE_MIB));
+        }
+        this.server = server;
+        this.stateMib = stateMib;
+        this.mayBootstrap = mayBootstrap;
+        this.requiresExtendedKeyUsage = requiresExtendedKeyUsage;
+    }
+
+    /** Returns that configuration, with the defaults for all other settings. */
+    public static NodeConfig of(ServerConfig server) {
+        return new NodeConfig(server, 0, true, true);
+    }
+
+    /** Returns the node's identity, addresses, members and limits. */
+    public ServerConfig server() {
+        return server;
+    }
+
+    /** Returns the heap that the state may take, or the given number if no limit is set. */
+    public long stateBytesOr(long otherwise) {
+        return stateMib == 0 ? otherwise : (long) stateMib << 20;
+    }
+
+    /** Whether the node may take part in bootstrapping a new cluster when it has no data. */
+    public boolean mayBootstrap() {
+        return mayBootstrap;
+    }
+
+    /** Whether a certificate needs the usage {@code serverAuth} to pass as that of a node. */
+    public boolean requiresExtendedKeyUsage() {
+        return requiresExtendedKeyUsage;
+    }
+
+    /**
+     * Returns {@link #server} for a caller that will not look at the rest.
+     *
+     * @throws ConfigException if a setting would be ignored that way
+     */
+    ServerConfig serverAlone() {
+        requireDefault(STATE_MIB, stateMib == 0);
+        requireDefault(BOOTSTRAP, mayBootstrap);
+        requireDefault(EXTENDED_KEY_USAGE, requiresExtendedKeyUsage);
+        return server;
+    }
+
+    private static void requireDefault(String key, boolean isDefault) {
+        if (!isDefault) {
+            throw new ConfigException(
+                    key,
+                    "is set, but a ServerConfig cannot carry it: read the configuration as a"
+                            + " NodeConfig, and start the node with that");
+        }
+    }
+}
