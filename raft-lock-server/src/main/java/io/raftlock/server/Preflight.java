@@ -33,7 +33,7 @@ public final class Preflight {
         config.adminAddress().ifPresent(address -> requireFree("admin-address", address));
         config.apiAddress().ifPresent(address -> requireFree("api-address", address));
         requireUsable(config.dataDir());
-        config.tls().ifPresent(NodeTls::check);
+        config.tls().ifPresent(tls -> NodeTls.check(tls, whole.requiresExtendedKeyUsage()));
     }
 
     private static void requireFree(String key, HostPort address) {

@@ -67,7 +67,7 @@ public final class RaftLockServer implements AutoCloseable {
     private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
         config = whole.server();
         this.stateLimitBytes = stateLimitBytes;
-        tls = config.tls().map(files -> new NodeTls(files, hosts(config.self()))).orElse(null);
+        tls = openTls(whole);
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
@@ -109,8 +109,13 @@ public final class RaftLockServer implements AutoCloseable {
         return all;
     }
 
-    private static List<String> hosts(ServerConfig.Member member) {
-        return List.of(member.raft().host(), member.client().host());
+    private static @Nullable NodeTls openTls(NodeConfig whole) {
+        ServerConfig.Member self = whole.server().self();
+        List<String> hosts = List.of(self.raft().host(), self.client().host());
+        return whole.server()
+                .tls()
+                .map(files -> new NodeTls(files, whole.requiresExtendedKeyUsage(), hosts))
+                .orElse(null);
     }
 
     private TransportSecurity security() {

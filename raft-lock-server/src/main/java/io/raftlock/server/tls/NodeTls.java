@@ -61,6 +61,7 @@ public final class NodeTls implements AutoCloseable {
             Validity ca) {}
 
     private final Tls settings;
+    private final boolean requiresUsage;
     private final List<String> hosts;
     private final ExpiryLog expiry = new ExpiryLog();
     private final Reloaded<Contexts> contexts;
@@ -79,23 +80,25 @@ public final class NodeTls implements AutoCloseable {
      * @throws ConfigException if one cannot be used
      */
     public NodeTls(Tls settings) {
-        this(settings, List.of());
+        this(settings, true, List.of());
     }
 
     /**
      * Reads the files.
      *
+     * @param requiresUsage whether certificates of nodes must have an extended key usage
      * @param hosts by which others connect to this node
      * @throws ConfigException if a file cannot be used
      */
-    public NodeTls(Tls settings, List<String> hosts) {
+    public NodeTls(Tls settings, boolean requiresUsage, List<String> hosts) {
+        this.requiresUsage = requiresUsage;
         this.settings = settings;
         this.hosts = hosts.stream().distinct().toList();
         try {
             contexts =
                     new Reloaded<>(
                             List.of(settings.certificate(), settings.key(), settings.authority()),
-                            () -> read(settings),
+                            () -> read(settings, requiresUsage),
                             this::renew);
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException("tls", String.valueOf(wrong.getMessage()));
@@ -117,7 +120,7 @@ public final class NodeTls implements AutoCloseable {
 
     /** Reads changed files, whose certificate must not lose a host of this node. */
     private Contexts renew(Contexts inUse) {
-        Contexts renewed = read(settings);
+        Contexts renewed = read(settings, requiresUsage);
         for (String host : hosts) {
             if (PeerCertificate.isFor(inUse.certificate(), host)
                     && !PeerCertificate.isFor(renewed.certificate(), host)) {
@@ -150,18 +153,28 @@ public final class NodeTls implements AutoCloseable {
      * @throws ConfigException if not
      */
     public static void check(Tls settings) {
+        check(settings, true);
+    }
+
+    /**
+     * Checks whether the files can be used.
+     *
+     * @param requiresUsage whether certificates of nodes must have an extended key usage
+     * @throws ConfigException if not
+     */
+    public static void check(Tls settings, boolean requiresUsage) {
         try {
-            Contexts unused = read(settings);
+            Contexts unused = read(settings, requiresUsage);
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException("tls", String.valueOf(wrong.getMessage()));
         }
     }
 
-    private static Contexts read(Tls settings) {
+    private static Contexts read(Tls settings, boolean requiresUsage) {
         Identity identity = Identity.read(settings.certificate(), settings.key());
         List<X509Certificate> authorities = new PemFile(settings.authority()).certificates();
         PeerTrust trust = PeerTrust.of(authorities);
-        PeerTrust nodeTrust = trust.forNodes();
+        PeerTrust nodeTrust = requiresUsage ? trust.forNodes() : trust.forNodesWithOptionalUsage();
         try {
             nodeTrust.checkClientTrusted(
                     identity.chain().toArray(X509Certificate[]::new),

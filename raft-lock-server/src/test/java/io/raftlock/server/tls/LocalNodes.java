@@ -10,6 +10,7 @@ import io.raftlock.protocol.UserChange;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.testkit.cluster.NodeSpec;
 import io.raftlock.testkit.cluster.NodeYaml;
 import io.raftlock.testkit.host.Await;
@@ -99,9 +100,8 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     private RaftLockServer start(int node) throws Exception {
-        return RaftLockServer.start(
-                ConfigLoader.load(config(node)),
-                (what, cause) -> failures.add(what + ": " + cause));
+        NodeConfig config = ConfigLoader.of(config(node)).node();
+        return RaftLockServer.start(config, (what, cause) -> failures.add(what + ": " + cause));
     }
 
     /** Restarts a node with what its file says now, and waits until it knows a leader. */

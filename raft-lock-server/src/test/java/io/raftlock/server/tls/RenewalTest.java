@@ -55,6 +55,7 @@ class RenewalTest {
                         files.key("n1"),
                         files.certificate("ca"),
                         Tls.Mode.REQUIRED),
+                true,
                 HOSTS);
     }
 
