@@ -13,8 +13,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,7 +33,10 @@ import java.util.concurrent.Callable;
             "Exits with 1 if no node leads."
         },
         mixinStandardHelpOptions = true,
-        footer = "  raft-lock backup locks.backup --force")
+        footer = {
+            "  raft-lock backup locks.backup --force",
+            "  raft-lock backup - | gzip >locks.backup.gz"
+        })
 final class BackupCommand implements Callable<Integer> {
     private static final String PART = ".part";
 
@@ -38,56 +44,98 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin private @Nullable Cluster cluster;
 
-    @Parameters(paramLabel = "FILE", description = "The file to write.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The file to write, or - for the standard output.")
     private @Nullable Path file;
 
-    @Option(names = "--force", description = "Replace the file if it exists.")
+    @Option(
+            names = "--force",
+            description = "Replace the file if it exists, unless it is a link or a device.")
     private boolean force;
 
     @Override
     public Integer call() throws InterruptedException {
-        Path target = Objects.requireNonNull(file).toAbsolutePath();
-        if (!force && Files.exists(target)) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "%s exists: name another file, or replace it with --force".formatted(file));
-        }
-        Path part = target.resolveSibling(target.getFileName() + PART);
+        Path named = Objects.requireNonNull(file);
         try {
-            try {
-                Backup written = download(part);
-                DurableFile.move(part, target);
-                report(written, Files.size(target));
-                return ExitCode.OK;
-            } finally {
-                Files.deleteIfExists(part);
-            }
+            return StandardStreams.isDash(named) ? toStandardOutput() : toFile(named);
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "%s cannot be written (%s): check the directory and its free space"
-                            .formatted(file, failure));
+                            .formatted(
+                                    StandardStreams.isDash(named) ? "the temporary file" : named,
+                                    failure));
         }
     }
 
-    private Backup download(Path part) throws IOException, InterruptedException {
-        Cluster nodes = Objects.requireNonNull(cluster);
-        String secret = nodes.adminSecret();
+    private int toFile(Path named) throws IOException, InterruptedException {
+        requireReplaceable(named);
+        Path target = named.toAbsolutePath();
+        Path part = target.resolveSibling(target.getFileName() + PART);
         Files.deleteIfExists(part);
         // Whoever reads the file could speak for the sessions in it.
-        try (LeaderCalls leader = nodes.leader();
-                FileChannel out =
-                        FileChannel.open(
-                                part,
-                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                PosixFilePermissions.asFileAttribute(
-                                        PosixFilePermissions.fromString("rw-------")))) {
-
-            new BackupDownload(leader, secret, new ProgressLines(output.err())).to(out);
+        try (FileChannel out =
+                FileChannel.open(
+                        part,
+                        Set.of(
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.READ,
+                                StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")))) {
+            Backup written = download(out);
             out.force(true);
+            DurableFile.move(part, target);
+            report(written, out.size(), output.out());
+            return ExitCode.OK;
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    private void requireReplaceable(Path named) {
+        if (!Files.exists(named, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        if (!Files.isRegularFile(named, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    ("%s is a link, a device or a directory, which a backup never replaces: name a"
+                                    + " regular file, or - for the standard output")
+                            .formatted(named));
+        }
+        if (!force) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "%s exists: name another file, or replace it with --force".formatted(named));
+        }
+    }
+
+    /** Writes nothing before the backup is whole, as a download may have to begin again. */
+    private int toStandardOutput() throws IOException, InterruptedException {
+        StandardStreams.refuseTerminal(1, "redirect the output, or name a file");
+        try (FileChannel spool = StandardStreams.spoolFile()) {
+            Backup written = download(spool);
+            Channels.newInputStream(spool.position(0)).transferTo(System.out);
+            if (System.out.checkError()) {
+                throw new CommandException(
+                        ExitCode.CANNOT_START,
+                        "the standard output did not take the whole backup: check what reads it, and its free space");
+            }
+            report(written, spool.size(), output.err());
+            return ExitCode.OK;
+        }
+    }
+
+    private Backup download(FileChannel out) throws IOException, InterruptedException {
+        Cluster nodes = Objects.requireNonNull(cluster);
+        String secret = nodes.adminSecret();
+        try (LeaderCalls leader = nodes.leader()) {
+            new BackupDownload(leader, secret, new ProgressLines(output.err())).to(out);
         }
         try {
-            return Backup.read(part);
+            return Backup.read("the download", out);
         } catch (BackupException damage) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -96,19 +144,27 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void report(Backup written, long bytes) {
+    private void report(Backup written, long bytes, PrintWriter to) {
         int sessions = written.state().sessions().size();
         int locks = written.state().locks().size();
-        output.print(
-                JsonText.object()
-                        .put("file", String.valueOf(file))
-                        .put("cluster", written.cluster())
-                        .put("taken", written.taken().toString())
-                        .put("sessions", sessions)
-                        .put("locks", locks)
-                        .put("bytes", bytes),
-                "%s: cluster %s at %s, %d sessions, %d locks, %d bytes"
-                        .formatted(
-                                file, written.cluster(), written.taken(), sessions, locks, bytes));
+        to.println(
+                output.isJson()
+                        ? JsonText.indented(
+                                JsonText.object()
+                                        .put("file", String.valueOf(file))
+                                        .put("cluster", written.cluster())
+                                        .put("taken", written.taken().toString())
+                                        .put("sessions", sessions)
+                                        .put("locks", locks)
+                                        .put("bytes", bytes))
+                        : "%s: cluster %s at %s, %d sessions, %d locks, %d bytes"
+                                .formatted(
+                                        file,
+                                        written.cluster(),
+                                        written.taken(),
+                                        sessions,
+                                        locks,
+                                        bytes));
+        to.flush();
     }
 }

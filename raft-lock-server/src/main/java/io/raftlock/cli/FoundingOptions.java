@@ -3,14 +3,17 @@ package io.raftlock.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.GroupSetup;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.DurationText;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.membership.Census;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +23,20 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** What the commands have in common that found a new cluster in the place of a lost one. */
 final class FoundingOptions {
+    private final Map<String, String> environment;
+
     @Option(
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Configuration of the node that founds the new cluster. Default: the variables RAFT_LOCK_NODE_ID and so on.")
+                    "Configuration of the node that founds the new cluster. Default: RAFT_LOCK_CONFIG, or the variables RAFT_LOCK_NODE_ID and so on.")
     private @Nullable Path file;
 
     @Option(
@@ -44,14 +50,55 @@ final class FoundingOptions {
     /** What is left of the lost cluster, and when that was saved. */
     record Copy(Snapshot state, long highestToken, Instant saved) {}
 
-    ServerConfig load() {
+    FoundingOptions(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    NodeConfig load() {
         if (above != null && (above < 0 || above > FirstState.MAX_BASE)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--above: found %d, expected a token from 0 to %d"
                             .formatted(above, FirstState.MAX_BASE));
         }
-        return ConfigLoader.of(file).node().server();
+        String named = environment.getOrDefault("RAFT_LOCK_CONFIG", "");
+        return ConfigLoader.of(file != null || named.isBlank() ? file : Path.of(named)).node();
+    }
+
+    /**
+     * Asks the other members, and warns of those that do not answer.
+     *
+     * @throws CommandException if one runs: a new cluster beside it would grant the same locks
+     */
+    static void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
+        Census census = GroupSetup.census(config);
+        requireNoneRunning(config, census);
+        for (String node : census.silent()) {
+            output.err()
+                    .printf(
+                            "raft-lock: no answer from %s: make sure that it never runs with its old data again%n",
+                            node);
+        }
+        output.err().flush();
+    }
+
+    static void requireNoneRunning(NodeConfig config, Census census) {
+        if (!census.running().isEmpty()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    ("the cluster still runs on %s, and a second one would grant the same locks: if"
+                                    + " \"raft-lock status\" shows a leader, start this node with an empty data directory,"
+                                    + " after \"raft-lock members replace %s\" if it asks for that; otherwise stop all nodes first")
+                            .formatted(
+                                    String.join(" and ", census.running()),
+                                    config.server().nodeId()));
+        }
+    }
+
+    /** Lists what the new cluster gets from the copy. */
+    static void list(Copy copy, Output output) {
+        new RestoredContents(copy.state()).lines().forEach(output.prose()::println);
+        output.prose().flush();
     }
 
     /** Returns what tokens start above. */
@@ -82,6 +129,7 @@ final class FoundingOptions {
     static void found(
             ServerConfig config, Founder founder, Copy copy, long epochBase, Output output)
             throws NodeStartException {
+        long graceMillis = founder.graceMillis(copy.state());
         Optional<Path> kept = founder.found(copy.state(), epochBase);
         PrintWriter out = output.prose();
         out.printf(
@@ -93,18 +141,18 @@ final class FoundingOptions {
         out.printf(
                 "- clients get sessions %s after the start, when nobody can believe any more to hold"
                         + " a lock of before%n",
-                DurationText.format(Duration.ofMillis(FirstState.graceMillis(copy.state()))));
+                DurationText.format(Duration.ofMillis(graceMillis)));
         String others = others(config);
         if (!others.isEmpty()) {
             out.printf(
-                    "Start %s with empty data directories: they are added one after the other.%n",
+                    "Do not repeat this command on %s: start them with empty data directories, and they are added.%n",
                     others);
         }
         output.printIfJson(
                 json(config, "founded")
                         .put("oldDataDir", kept.map(Path::toString).orElse(null))
                         .put("tokensAbove", Long.toString(epochBase))
-                        .put("graceMillis", FirstState.graceMillis(copy.state())));
+                        .put("graceMillis", graceMillis));
     }
 
     private static ObjectNode json(ServerConfig config, String outcome) {

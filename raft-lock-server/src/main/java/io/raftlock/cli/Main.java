@@ -48,6 +48,7 @@ import java.util.Map;
             UsersCommand.class,
             QuotasCommand.class,
             BackupCommand.class,
+            InspectCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
             CertsCommand.class,
@@ -125,6 +126,9 @@ public final class Main {
     private record Factory(Map<String, String> environment) implements CommandLine.IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {
+            if (type == FoundingOptions.class) {
+                return type.cast(new FoundingOptions(environment));
+            }
             return type == Targets.class
                     ? type.cast(new Targets(environment))
                     : CommandLine.defaultFactory().create(type);

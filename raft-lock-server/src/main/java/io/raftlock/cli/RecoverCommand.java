@@ -1,8 +1,10 @@
 package io.raftlock.cli;
 
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.GroupSetup;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.Founder;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.NodeStartException;
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
         name = "recover",
         description = {
             "Founds a new cluster on this node from its own data, when a majority of the members is lost for good.",
-            "The node must not run. Shows what may be lost, and asks before it changes anything."
+            "No member of the old cluster may run. Shows what may be lost, and asks before it changes anything."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock recover --config /etc/raft-lock/node.yaml")
@@ -46,8 +48,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         FoundingOptions given = Objects.requireNonNull(options);
-        ServerConfig config = given.load();
-
+        NodeConfig node = given.load();
+        ServerConfig config = node.server();
         if (!Files.exists(config.dataDir())) {
             throw noData(config);
         }
@@ -58,15 +60,16 @@ final class RecoverCommand implements Callable<Integer> {
             if (!founder.hasData()) {
                 throw noData(config);
             }
+            FoundingOptions.requireNoneRunning(node, output);
             SavedState saved = founder.read();
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(
                             saved.state(), saved.state().highestToken(), saved.lastWritten());
             long epochBase = given.epochBase(copy);
             describe(config, saved, output.prose());
-            if (!yes && !isConfirmed(config.cluster())) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
+            FoundingOptions.list(copy, output);
+            if (!yes) {
+                confirm(node);
             }
             FoundingOptions.found(config, founder, copy, epochBase, output);
             return ExitCode.OK;
@@ -92,9 +95,7 @@ final class RecoverCommand implements Callable<Integer> {
                 "state       %d sessions, %d locks held%n",
                 saved.state().sessions().size(), saved.state().locks().size());
         saved.damage().ifPresent(what -> out.printf("damage      %s%n", what));
-        out.printf(
-                "%nAll sessions end, and all locks become free. What the cluster did after that");
-        out.printf(" entry is unknown.%n");
+        out.printf("%nWhat the cluster did after that entry is unknown.%n");
         String others =
                 Stream.concat(
                                 config.members().stream().map(ServerConfig.Member::id),
@@ -109,6 +110,15 @@ final class RecoverCommand implements Callable<Integer> {
                     others);
         }
         out.flush();
+    }
+
+    private void confirm(NodeConfig node) throws NodeStartException {
+        if (!isConfirmed(node.server().cluster())) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
+        }
+        // Somebody may have started a node while the question was open.
+        FoundingOptions.requireNoneRunning(node, GroupSetup.census(node));
     }
 
     private boolean isConfirmed(String cluster) {

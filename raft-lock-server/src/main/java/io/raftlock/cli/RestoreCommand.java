@@ -4,6 +4,7 @@ import io.raftlock.server.ExitCode;
 import io.raftlock.server.backup.Backup;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.Founder;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.raft.NodeStartException;
 
@@ -13,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -23,22 +23,26 @@ import java.util.concurrent.Callable;
         name = "restore",
         description = {
             "Founds a new cluster on this node from a backup.",
-            "The node must not run, and its data directory must be empty. For when no disk of the old cluster is left; see \"recover\" if there is one."
+            "Run it on one node only, with an empty data directory, while no member of the old cluster runs. For when no disk is left; see \"recover\" if there is one."
         },
         mixinStandardHelpOptions = true,
-        footer = "  raft-lock restore locks.backup --config /etc/raft-lock/node.yaml")
+        footer = {
+            "  raft-lock restore locks.backup --config /etc/raft-lock/node.yaml",
+            "  gunzip -c locks.backup.gz | raft-lock restore - --config /etc/raft-lock/node.yaml"
+        })
 final class RestoreCommand implements Callable<Integer> {
     @Mixin private Output output = new Output();
 
     @Mixin private @Nullable FoundingOptions options;
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "The backup, or - for the standard input.")
     private @Nullable Path file;
 
     @Override
     public Integer call() {
         FoundingOptions given = Objects.requireNonNull(options);
-        ServerConfig config = given.load();
+        NodeConfig node = given.load();
+        ServerConfig config = node.server();
         try {
             Backup backup = read(config);
             FoundingOptions.Copy copy =
@@ -50,12 +54,9 @@ final class RestoreCommand implements Callable<Integer> {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
-                output.prose()
-                        .printf(
-                                "The backup is of %s. Its %d sessions end, and its %d locks are free.%n",
-                                backup.taken(),
-                                backup.state().sessions().size(),
-                                backup.state().locks().size());
+                FoundingOptions.requireNoneRunning(node, output);
+                output.prose().printf("The backup was taken at %s.%n", backup.taken());
+                FoundingOptions.list(copy, output);
                 FoundingOptions.found(config, founder, copy, epochBase, output);
                 return ExitCode.OK;
             }
@@ -64,23 +65,18 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Backup read(ServerConfig config) throws BackupException {
-        try {
-            Backup backup = Backup.read(Objects.requireNonNull(file));
-            if (!backup.cluster().equals(config.cluster())) {
-                throw new CommandException(
-                        ExitCode.CANNOT_START,
-                        ("%s is of cluster \"%s\", but the configuration is for cluster \"%s\": name"
-                                        + " another backup, or correct \"cluster\"")
-                                .formatted(file, backup.cluster(), config.cluster()));
-            }
-            return backup;
-        } catch (IOException failure) {
+    private Backup read(ServerConfig config) {
+        Path named = Objects.requireNonNull(file);
+        Backup backup = BackupInput.read(named);
+        if (!backup.cluster().equals(config.cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "%s cannot be read (%s): name a file that \"raft-lock backup\" wrote"
-                            .formatted(file, failure));
+                    ("%s is of cluster \"%s\", but the configuration is for cluster \"%s\": name"
+                                    + " another backup, or correct \"cluster\"")
+                            .formatted(
+                                    BackupInput.nameOf(named), backup.cluster(), config.cluster()));
         }
+        return backup;
     }
 
     private static void requireEmpty(Founder founder, ServerConfig config) {

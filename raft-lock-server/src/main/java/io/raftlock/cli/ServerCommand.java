@@ -113,7 +113,7 @@ final class ServerCommand implements Callable<Integer> {
      * Stops the node in an orderly way, on a thread of its own: the caller is one of the node's.
      */
     private void leave(String what) {
-        LOG.info("{}: it stops, and its data directory can be deleted", what);
+        LOG.warn("stops for good: {}", what);
         exitCode = ExitCode.REMOVED;
         new Thread(this::stop, "leave").start();
     }

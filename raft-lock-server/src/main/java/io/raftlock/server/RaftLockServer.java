@@ -4,6 +4,7 @@ import io.raftlock.server.admin.AdminListener;
 import io.raftlock.server.admin.AdminPages;
 import io.raftlock.server.api.ApiListener;
 import io.raftlock.server.backup.Backups;
+import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
@@ -16,13 +17,8 @@ import io.raftlock.server.net.FrontEnd;
 import io.raftlock.server.net.StateLimit;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
-import io.raftlock.server.raft.GroupSettings;
-import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
-import io.raftlock.server.raft.Tuning;
 import io.raftlock.server.raft.group.RaftGroup;
-import io.raftlock.server.raft.transport.TlsTransport;
-import io.raftlock.server.raft.transport.TransportSecurity;
 import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.LeaderTime;
 import io.raftlock.server.session.SessionTicker;
@@ -36,7 +32,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
+import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -67,12 +63,13 @@ public final class RaftLockServer implements AutoCloseable {
     private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
         config = whole.server();
         this.stateLimitBytes = stateLimitBytes;
-        tls = openTls(whole);
+        tls = GroupSetup.tls(whole);
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatal.fatal("the tick thread failed", failure));
-        group = new RaftGroup(settings(whole, security()), fatal);
+        group = new RaftGroup(GroupSetup.settings(whole, tls), fatal);
+        group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
         backups =
                 new Backups(
                         config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
@@ -107,21 +104,6 @@ public final class RaftLockServer implements AutoCloseable {
         CertificatePages all = new CertificatePages(pages, tls);
         metrics.register(all);
         return all;
-    }
-
-    private static @Nullable NodeTls openTls(NodeConfig whole) {
-        ServerConfig.Member self = whole.server().self();
-        List<String> hosts = List.of(self.raft().host(), self.client().host());
-        return whole.server()
-                .tls()
-                .map(files -> new NodeTls(files, whole.requiresExtendedKeyUsage(), hosts))
-                .orElse(null);
-    }
-
-    private TransportSecurity security() {
-        return tls == null
-                ? TransportSecurity.PLAIN
-                : new TlsTransport(tls.nodePort(), tls.links());
     }
 
     /**
@@ -275,35 +257,6 @@ public final class RaftLockServer implements AutoCloseable {
                 "%s: cannot listen on %s: stop what uses it, or set another address (%s)"
                         .formatted(key, address, failure.getMessage()),
                 failure);
-    }
-
-    private static GroupSettings settings(NodeConfig whole, TransportSecurity security) {
-        ServerConfig config = whole.server();
-        return new GroupSettings(
-                config.cluster(),
-                config.nodeId(),
-                config.members().stream().map(RaftLockServer::member).toList(),
-                new GroupSettings.Storage(config.dataDir(), config.limits().lowDiskBytes()),
-                new GroupSettings.Network(
-                        config.raftAddress().host(),
-                        security,
-                        GroupSettings.Network.PLAIN.faults()),
-                new Tuning(
-                        Tuning.DEFAULT.electionTimeoutMillis(),
-                        Tuning.DEFAULT.electionDelayMillis(),
-                        (int) config.snapshot().interval().toSeconds(),
-                        config.snapshot().margin(),
-                        Tuning.DEFAULT.entriesInFlight(),
-                        config.limits().outstandingCommands()),
-                whole.mayBootstrap());
-    }
-
-    private static Member member(ServerConfig.Member member) {
-        return new Member(
-                member.id(),
-                member.raft().host(),
-                member.raft().port(),
-                member.client().toString());
     }
 
     /** Returns whether the node leads or follows a leader, and more for people. */

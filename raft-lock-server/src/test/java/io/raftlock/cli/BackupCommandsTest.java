@@ -2,10 +2,17 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.raftlock.client.DetachedHold;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TokenStatus;
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.testkit.cluster.ScriptedNode;
@@ -17,8 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -26,6 +35,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -95,11 +105,92 @@ class BackupCommandsTest {
         requireLeads(second);
     }
 
+    @Test
+    void aBackupPassesThroughTheStandardStreamsAndRevivesNoToken() throws Exception {
+        Path config = config("first", "n1");
+        ByteArrayOutputStream piped = new ByteArrayOutputStream();
+        DetachedHold detached;
+        try (RaftLockServer node = start(config);
+                RaftLockClient client = client()) {
+            detached = client.lock("doc").acquire().detach(Duration.ofHours(8));
+            assertThat(run("users", "add", "anyone", "--config", config.toString()))
+                    .as(err.toString())
+                    .isZero();
+            assertThat(run("users", "grant", "anyone", "acquire", "--config", config.toString()))
+                    .as(err.toString())
+                    .isZero();
+            PrintStream terminal = System.out;
+            System.setOut(new PrintStream(piped, true, StandardCharsets.UTF_8));
+            try {
+                assertThat(run("backup", "-", "--config", config.toString())).isZero();
+            } finally {
+                System.setOut(terminal);
+            }
+            assertThat(out.toString()).isEmpty();
+            assertThat(err.toString()).contains(piped.size() + " bytes");
+        }
+        byte[] backup = piped.toByteArray();
+
+        assertThat(runWithInput(Arrays.copyOf(backup, backup.length - 1), "inspect", "-"))
+                .isEqualTo(2);
+        assertThat(err.toString()).contains("the standard input is cut short");
+        assertThat(runWithInput(new byte[0], "inspect", "-")).isEqualTo(2);
+        assertThat(err.toString()).contains("the standard input is empty");
+        assertThat(runWithInput(backup, "inspect", "-", "--json")).isZero();
+        JsonNode restores = new ObjectMapper().readTree(out.toString()).get("restores");
+        assertThat(restores.at("/reservations/0/name").asText()).isEqualTo("doc");
+        assertThat(restores.at("/users/0").asText()).isEqualTo("anyone");
+
+        Path second = config("second", "n1");
+        assertThat(runWithInput(backup, "restore", "-", "--config", second.toString()))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "0 locks become free",
+                        "\"anyone\"",
+                        "\"doc\" (taken for ",
+                        "can start now");
+        try (RaftLockServer node = start(second);
+                RaftLockClient client = client()) {
+            assertThat(client.validate("doc", detached.token())).isEqualTo(TokenStatus.STALE);
+            assertThat(client.takeUp(detached).orElseThrow().token())
+                    .isGreaterThan(detached.token());
+        }
+    }
+
+    @Test
+    void forceReplacesNeitherALinkNorADirectory() throws Exception {
+        Path config = config("data", "n1");
+        Path link = Files.createSymbolicLink(folder.resolve("latest"), folder.resolve("missing"));
+        for (Path target : List.of(link, folder)) {
+            assertThat(run("backup", "--force", target.toString(), "--config", config.toString()))
+                    .isEqualTo(2);
+            assertThat(err.toString()).contains("which a backup never replaces");
+        }
+        assertThat(link).isSymbolicLink();
+    }
+
+    private RaftLockClient client() {
+        return RaftLockClient.builder()
+                .endpoints("127.0.0.1:" + ports.get(1))
+                .requestTimeout(Patience.LONG)
+                .build();
+    }
+
     private int recover(Path config, String typed) {
+        return runWithInput(
+                (typed + "\n").getBytes(StandardCharsets.UTF_8),
+                "recover",
+                "--config",
+                config.toString());
+    }
+
+    private int runWithInput(byte[] input, String... args) {
         InputStream terminal = System.in;
-        System.setIn(new ByteArrayInputStream((typed + "\n").getBytes(StandardCharsets.UTF_8)));
+        System.setIn(new ByteArrayInputStream(input));
         try {
-            return run("recover", "--config", config.toString());
+            return run(args);
         } finally {
             System.setIn(terminal);
         }

@@ -161,6 +161,7 @@ final class Replay {
             // The runs have no forced releases, and no users whose sessions could end with them.
             case CHECKPOINT_TTL,
                     SET_MEMBERSHIP,
+                    RESTART_GRACE,
                     CHANGE_USER,
                     FORCE_RELEASE,
                     FORCE_RELEASE_OF_SESSION,

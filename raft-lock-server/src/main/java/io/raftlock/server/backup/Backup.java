@@ -36,6 +36,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     private static final int FORMAT = 1;
 
+    /** The magic number and the format. */
+    public static final int HEAD_BYTES = Long.BYTES + 1;
+
     public static Backup of(String cluster, Instant taken, Snapshot state) {
         return new Backup(cluster, taken, state.highestToken(), state);
     }
@@ -60,15 +63,32 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
      */
     public static Backup read(Path file) throws IOException, BackupException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return read(file, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
+            return read(file.toString(), channel);
         }
     }
 
-    private static Backup read(Path file, ByteBuffer bytes) throws IOException, BackupException {
-        if (bytes.remaining() < Long.BYTES + 1 || bytes.getLong(0) != MAGIC) {
+    /**
+     * Reads a file that is open.
+     *
+     * @param name of the file in messages
+     */
+    public static Backup read(String name, FileChannel channel)
+            throws IOException, BackupException {
+        byte[] head = new byte[(int) Math.min(HEAD_BYTES, channel.size())];
+        channel.map(FileChannel.MapMode.READ_ONLY, 0, head.length).get(head);
+        requireHead(name, head);
+        return read(name, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
+    }
+
+    /** Checks the first {@link #HEAD_BYTES} bytes, or all if there are fewer. */
+    public static void requireHead(String file, byte[] head) throws BackupException {
+        ByteBuffer bytes = ByteBuffer.wrap(head);
+        if (head.length < HEAD_BYTES || bytes.getLong(0) != MAGIC) {
             throw new BackupException(
-                    "%s is not a backup of raft-lock: name a file that \"raft-lock backup\" wrote"
-                            .formatted(file));
+                    "%s is %s: use what \"raft-lock backup\" wrote"
+                            .formatted(
+                                    file,
+                                    head.length == 0 ? "empty" : "not a backup of raft-lock"));
         }
         int format = Byte.toUnsignedInt(bytes.get(Long.BYTES));
         if (format > FORMAT) {
@@ -77,6 +97,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
                                     + " version that made it, or a newer one")
                             .formatted(file, format, FORMAT));
         }
+    }
+
+    private static Backup read(String file, ByteBuffer bytes) throws IOException, BackupException {
         int end = bytes.remaining() - Integer.BYTES;
         CRC32C sum = new CRC32C();
         sum.update(bytes.slice(0, end));
@@ -100,7 +123,7 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         }
     }
 
-    private static BackupException incomplete(Path file, @Nullable Exception cause) {
+    private static BackupException incomplete(String file, @Nullable Exception cause) {
         return new BackupException(
                 "%s is cut short or damaged: copy it here again, or use an older backup"
                         .formatted(file),

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The state with which a new cluster takes the place of a lost one: no sessions and no locks, and
- * tokens above all that the lost cluster has issued, also after the copy that is left of it.
+ * The state with which a new cluster takes the place of a lost one: no sessions, no locks but
+ * reservations, and tokens above all that the lost cluster has issued, also after the copy that is
+ * left of it.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
@@ -41,19 +42,21 @@ public final class FirstState {
      */
     public static long epochBase(Instant copied, long highestToken, Instant now, OptionalLong above)
             throws BackupException {
-        long issued = tokensBefore(now);
-        if ((now.isBefore(copied) || issued <= highestToken) && above.isEmpty()) {
+        if (now.isBefore(copied) && above.isEmpty()) {
             throw new BackupException(
                     ("the clock of this machine (%s) is behind the copy (%s), so new tokens could be"
                                     + " lower than old ones: correct the clock, or name the highest"
                                     + " token that your storage has seen with --above")
                             .formatted(now, copied));
         }
-        return Math.max(Math.max(issued, highestToken), above.orElse(0));
+        long issued = tokensBefore(now);
+        // After an earlier --above, the copy's tokens are ahead of the clock and rise from there.
+        long sinceCopy = highestToken + Math.max(0, issued - tokensBefore(copied));
+        return Math.max(Math.max(issued, sinceCopy), above.orElse(0));
     }
 
     /** Returns a number above all tokens that any cluster had issued at that time. */
-    private static long tokensBefore(Instant time) {
+    public static long tokensBefore(Instant time) {
         long seconds = time.getEpochSecond() - YEAR_2020_SECONDS;
         long fraction = ((long) time.getNano() << TOKEN_BITS_PER_SECOND) / 1_000_000_000;
         return (seconds << TOKEN_BITS_PER_SECOND) + fraction;
@@ -80,16 +83,18 @@ public final class FirstState {
                 survivors.limits(),
                 survivors.latches(),
                 List.of(),
-                survivors.reservations());
+                survivors.reservations(epochBase));
     }
 
     /**
      * Returns for how long no session can be opened. Clients of the lost cluster may believe for as
-     * long as their TTL that they hold its locks.
+     * long as their TTL that they hold its locks, and those of the cluster before it for what was
+     * left of its grace period.
      */
     public static long graceMillis(Snapshot copy) {
+        long leftMillis = copy.graceEndMillis() - copy.clockMillis();
         return copy.sessions().stream()
                 .mapToLong(SessionRecord::ttlMillis)
-                .reduce(MIN_GRACE_MILLIS, Math::max);
+                .reduce(Math.max(MIN_GRACE_MILLIS, leftMillis), Math::max);
     }
 }

@@ -60,6 +60,19 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
+     * Returns the grace period of the new cluster. If the node's own cluster is still in one, all
+     * of that counts, as it would have begun again with the node's next start.
+     */
+    public long graceMillis(Snapshot copy) throws NodeStartException {
+        long unfinished =
+                copy.clockMillis() < copy.graceEndMillis()
+                        ? Founding.graceMillisOf(
+                                config.dataDir(), config.cluster(), config.nodeId())
+                        : 0;
+        return Math.max(FirstState.graceMillis(copy), unfinished);
+    }
+
+    /**
      * Writes the data directory of the new cluster.
      *
      * @param copy the last known state of the lost cluster
@@ -68,7 +81,7 @@ public final class Founder implements AutoCloseable {
      */
     public Optional<Path> found(Snapshot copy, long epochBase) throws NodeStartException {
         Member self = member(config.self());
-        Founding founding = Founding.of(self.id(), self.raftAddress(), self.clientAddress());
+        Founding founding = Founding.of(self, epochBase, graceMillis(copy));
         Snapshot first =
                 FirstState.of(copy, epochBase, FirstFiles.INDEX, membership(founding.disk()));
         return directory.replace(

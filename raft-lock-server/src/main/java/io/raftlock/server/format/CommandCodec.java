@@ -44,6 +44,7 @@ final class CommandCodec {
     private static final int FORCE_DELETE = 29;
     private static final int FORCE_RELEASE_OF_SESSION = 30;
     private static final int SET_QUOTA_OF_STORED = 31;
+    private static final int RESTART_GRACE = 32;
 
     private CommandCodec() {}
 
@@ -80,6 +81,7 @@ final class CommandCodec {
             case FORCE_DELETE -> FORCE_DELETE;
             case FORCE_RELEASE_OF_SESSION -> FORCE_RELEASE_OF_SESSION;
             case SET_QUOTA_OF_STORED -> SET_QUOTA_OF_STORED;
+            case RESTART_GRACE -> RESTART_GRACE;
             case MALFORMED -> MALFORMED;
         };
     }
@@ -116,6 +118,7 @@ final class CommandCodec {
                     RecallCodec.write(out, (Command.ForceRelease) command);
             case SET_QUOTA, SET_QUOTA_OF_STORED ->
                     QuotaCodec.write(out, ((Command.SetQuota) command).quota());
+            case RESTART_GRACE -> writeRestartGrace(out, (Command.RestartGrace) command);
             case STAMP, MALFORMED -> {}
         }
     }
@@ -152,6 +155,7 @@ final class CommandCodec {
                     new Command.CheckpointTtl(readSession(in), in.readLong(), in.readLong());
             case RESET_TTL -> new Command.ResetTtl(readSession(in));
             case RAISE_FORMAT -> new Command.RaiseFormat(in.readByte());
+            case RESTART_GRACE -> new Command.RestartGrace(in.readLong(), in.readLong());
             case SET_MEMBERSHIP -> new Command.SetMembership(MembershipCodec.read(in));
             case MALFORMED -> new Command.Malformed();
             default -> throw new UnreadableException("unknown command code " + code);
@@ -359,5 +363,11 @@ final class CommandCodec {
 
     static ClientMetadata readMetadata(FieldReader in) throws IOException {
         return new ClientMetadata(in.readText(), in.readText(), in.readLong());
+    }
+
+    private static void writeRestartGrace(FieldWriter out, Command.RestartGrace restart)
+            throws IOException {
+        out.writeLong(restart.tokenFloor());
+        out.writeLong(restart.graceMillis());
     }
 }

@@ -19,9 +19,7 @@ final class Claims {
     private final Recalls recalls;
     private final WorkBudget budget;
     private final Rules rules;
-
-    /** Added to every token. */
-    private final long epochBase;
+    private final Epoch epoch;
 
     private long clockMillis;
     private List<Notice> notices = List.of();
@@ -33,13 +31,13 @@ final class Claims {
             Recalls recalls,
             WorkBudget budget,
             Rules rules,
-            long epochBase) {
+            Epoch epoch) {
         this.budget = budget;
         this.rules = rules;
         this.sessions = sessions;
         this.locks = locks;
         this.recalls = recalls;
-        this.epochBase = epochBase;
+        this.epoch = epoch;
     }
 
     /**
@@ -60,7 +58,7 @@ final class Claims {
 
     /** Returns the token of a grant at that position. */
     long tokenAt(LogPosition at) {
-        return epochBase + at.value();
+        return epoch.numberAt(at);
     }
 
     /** Returns the client that a reservation of this session is charged to, or null. */
@@ -281,5 +279,10 @@ final class Claims {
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.offerTokens(claim);
         return new Grant(claim, tokenAt(at), sinceMillis, deadlineMillis);
+    }
+
+    /** Whether the token is from before the cluster was restored. */
+    boolean isFromEarlierEpoch(long token) {
+        return epoch.isEarlier(token);
     }
 }

@@ -346,6 +346,18 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Starts the grace period of a restored cluster again, unless it has a session.
+     *
+     * @param tokenFloor all later tokens are above it
+     */
+    record RestartGrace(long tokenFloor, long graceMillis) implements Command {
+        @Override
+        public Kind kind() {
+            return Kind.RESTART_GRACE;
+        }
+    }
+
     /** Changes a user and what it may do. */
     record ChangeUser(UserChange change) implements Command {
         @Override
@@ -473,6 +485,7 @@ public sealed interface Command {
         FORCE_RELEASE_OF_SESSION(Snapshot.LIFETIMES_FORMAT),
         /** A quota of latches or of resized semaphores. */
         SET_QUOTA_OF_STORED(Snapshot.LIFETIMES_FORMAT),
+        RESTART_GRACE(Snapshot.LIFETIMES_FORMAT),
         MALFORMED(1);
 
         private final int format;

@@ -95,6 +95,7 @@ final class LockCommands {
                     STAMP,
                     RAISE_FORMAT,
                     SET_MEMBERSHIP,
+                    RESTART_GRACE,
                     MALFORMED ->
                     throw new IllegalArgumentException("not a request with a number: " + command);
         };

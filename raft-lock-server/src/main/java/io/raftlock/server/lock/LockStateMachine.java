@@ -38,9 +38,7 @@ public final class LockStateMachine {
      * Added to every token and to every session's id. A restored cluster has a higher one, so that
      * both are above those of the cluster before.
      */
-    private final long epochBase;
-
-    private final long graceEndMillis;
+    private final Epoch epoch;
 
     private long appliedIndex;
     private long clockMillis;
@@ -58,7 +56,7 @@ public final class LockStateMachine {
 
     /** Makes a state machine with other bounds than nodes have, for tests. */
     public LockStateMachine(Snapshot from, Capacity capacity) {
-        epochBase = from.epochBase();
+        epoch = new Epoch(from.epochBase(), from.graceEndMillis());
         rules = new Rules(from.format());
         budget = new WorkBudget(capacity, rules);
         ClientUsage clients = new ClientUsage(footprint);
@@ -67,16 +65,15 @@ public final class LockStateMachine {
         availability = new Availability(locks);
         recalls = new Recalls(sessions, locks, rules);
         quotas = new Quotas(from.quotas(), sessions, locks);
-        claims = new Claims(sessions, locks, recalls, budget, rules, epochBase);
+        claims = new Claims(sessions, locks, recalls, budget, rules, epoch);
         waits = new Waits(sessions, locks, claims, budget, rules);
         passing = new SetPassing(sessions, locks, claims, budget, from.deferred());
         lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, passing, rules);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
-        graceEndMillis = from.graceEndMillis();
         membership = from.membership();
         access = new Access(from.users());
-        sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epochBase);
+        sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
@@ -120,7 +117,7 @@ public final class LockStateMachine {
             outcomes.add(apply(at, command));
             passing.afterCommand(at);
         }
-        long firstSpare = epochBase + LogPosition.of(index, 0).value() + outcomes.size();
+        long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
         recalls.entryEnded(new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()));
         return effect;
     }
@@ -161,6 +158,7 @@ public final class LockStateMachine {
             case STAMP -> doDeferredWork(at);
             case RAISE_FORMAT -> raiseFormat(at, (Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
+            case RESTART_GRACE -> sessionCommands.restartGrace(at, (Command.RestartGrace) command);
             case CHANGE_USER -> sessionCommands.changeUser(at, (Command.ChangeUser) command);
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
@@ -181,8 +179,8 @@ public final class LockStateMachine {
         return new Snapshot(
                 appliedIndex,
                 clockMillis,
-                epochBase,
-                graceEndMillis,
+                epoch.base(),
+                epoch.graceEndMillis(),
                 rules.format(),
                 membership,
                 access.snapshot(),
@@ -322,8 +320,14 @@ public final class LockStateMachine {
                 || (rules.letsHoldersPassSets() && passing.isReviewDue(clockMillis));
     }
 
-    private boolean isInGracePeriod() {
-        return clockMillis < graceEndMillis;
+    /** Whether the cluster was restored, and opens no sessions yet. */
+    public boolean isInGracePeriod() {
+        return clockMillis < epoch.graceEndMillis();
+    }
+
+    /** Returns what is added to every token and session id; 0 if the cluster was never restored. */
+    public long epochBase() {
+        return epoch.base();
     }
 
     /**
@@ -331,12 +335,12 @@ public final class LockStateMachine {
      * that was never restored.
      */
     public long graceEndMillis() {
-        return graceEndMillis;
+        return epoch.graceEndMillis();
     }
 
     /** Whether a session with this id can only have been opened before a restore. */
     public boolean isFromBeforeRestore(SessionId id) {
-        return epochBase > 0 && id.value() <= epochBase;
+        return epoch.isEarlier(id);
     }
 
     /** Returns commands that end holds whose deadline has passed, up to the limit. */

@@ -51,7 +51,7 @@ final class ReservationCommands {
         }
         Claim claim = new Claim(session.id(), takeUp.number(), locks.sharingName(wanted));
         Owner nobody = new Owner(Claim.NOBODY, takeUp.secret());
-        Grant reserved = locks.findHold(wanted.name(), nobody, takeUp.token());
+        Grant reserved = locks.findHold(wanted.name(), nobody, reservedToken(takeUp));
         if (reserved == null || reserved.isExpired(claims.clockMillis())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
@@ -69,5 +69,17 @@ final class ReservationCommands {
         locks.replace(reserved, rules.tracksHandovers() ? grant.takingUp(reserved) : grant);
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
+    }
+
+    /** A restore gives a reservation another token, which its owner does not know. */
+    private long reservedToken(Command.TakeUp takeUp) {
+        Lock lock = locks.find(takeUp.lock().name());
+        Grant hold = lock == null ? null : lock.oldestGrant();
+        boolean isRestored =
+                hold != null
+                        && rules.takesUpRestoredReservations()
+                        && claims.isFromEarlierEpoch(takeUp.token())
+                        && claims.isFromEarlierEpoch(hold.token());
+        return hold != null && isRestored ? hold.token() : takeUp.token();
     }
 }

@@ -63,6 +63,11 @@ final class Rules {
         return isFormat6();
     }
 
+    /** Before format 6, a restore keeps the token of a reservation, and a take-up must name it. */
+    boolean takesUpRestoredReservations() {
+        return isFormat6();
+    }
+
     /** Before format 6, a forced release ends all holds that share its token. */
     boolean refusesAmbiguousTokens() {
         return isFormat6();

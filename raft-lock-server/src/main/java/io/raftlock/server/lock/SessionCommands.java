@@ -17,7 +17,7 @@ final class SessionCommands {
     private final Rules rules;
 
     /** Added to the id of every session and user. */
-    private final long epochBase;
+    private final Epoch epoch;
 
     private long clockMillis;
     private List<Notice> notices = List.of();
@@ -28,13 +28,13 @@ final class SessionCommands {
             Quotas quotas,
             Claims claims,
             Rules rules,
-            long epochBase) {
+            Epoch epoch) {
         this.rules = rules;
         this.sessions = sessions;
         this.access = access;
         this.quotas = quotas;
         this.claims = claims;
-        this.epochBase = epochBase;
+        this.epoch = epoch;
     }
 
     /** Prepares for the next entry, whose commands add to these notices. */
@@ -70,7 +70,7 @@ final class SessionCommands {
         }
         Session session =
                 new Session(
-                        new SessionId(epochBase + at.value()),
+                        new SessionId(epoch.numberAt(at)),
                         at,
                         open,
                         sessions.join(client),
@@ -130,7 +130,7 @@ final class SessionCommands {
     Outcome changeUser(LogPosition at, Command.ChangeUser command) {
         UserChange change = command.change();
         User before = access.find(change.name());
-        Outcome outcome = access.change(epochBase + at.value(), change, sessions.size() > 0);
+        Outcome outcome = access.change(epoch.numberAt(at), change, sessions.size() > 0);
         if (change instanceof UserChange.Revoke) {
             List<Session> own = before == null ? List.of() : sessions.ofUser(before.id());
             claims.denyWaits(at, access, rules.revokesPerUser() ? own : sessions.all());
@@ -146,5 +146,14 @@ final class SessionCommands {
             sessions.remove(session);
             notices.add(new Notice.SessionEnded(session.id(), reason));
         }
+    }
+
+    /** With a session the cluster serves already, and its holders would gain nothing. */
+    Outcome restartGrace(LogPosition at, Command.RestartGrace restart) {
+        if (!epoch.isRestored() || sessions.size() > 0) {
+            return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
+        }
+        epoch.restart(at, clockMillis, restart);
+        return new Outcome.Done();
     }
 }

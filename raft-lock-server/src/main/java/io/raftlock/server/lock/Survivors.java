@@ -45,8 +45,13 @@ public final class Survivors {
                 .toList();
     }
 
-    /** Returns the locks that stay taken when all sessions end. */
-    public List<LockRecord> reservations() {
+    /**
+     * Returns the locks that stay taken when all sessions end.
+     *
+     * @param epochBase of the restored cluster
+     */
+    public List<LockRecord> reservations(long epochBase) {
+        long token = Epoch.tokenOfRestoredReservation(epochBase);
         Access access = new Access(copy.users());
         Map<SessionId, String> clients = new LinkedHashMap<>();
         for (SessionRecord session : copy.sessions()) {
@@ -59,18 +64,19 @@ public final class Survivors {
                         hold.withoutSession(
                                 copy.clockMillis(), clients.get(hold.claim().session()));
                 if (kept != null) {
-                    reservations.add(new LockRecord(lock.name(), restarted(kept), List.of()));
+                    reservations.add(
+                            new LockRecord(lock.name(), restarted(kept, token), List.of()));
                 }
             }
         }
         return reservations;
     }
 
-    private Grant restarted(Grant reservation) {
+    private Grant restarted(Grant reservation, long token) {
         Handover handover = reservation.handover();
         return new Grant(
                 reservation.claim(),
-                reservation.token(),
+                token,
                 0,
                 left(reservation.deadlineMillis()),
                 SpareTokens.NONE,

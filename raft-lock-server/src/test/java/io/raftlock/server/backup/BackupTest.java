@@ -76,7 +76,7 @@ class BackupTest {
         Files.writeString(file, "SQLite format 3 and some more bytes");
         requireRefused("is not a backup of raft-lock");
         Files.write(file, new byte[0]);
-        requireRefused("is not a backup of raft-lock");
+        requireRefused("is empty");
     }
 
     @Test

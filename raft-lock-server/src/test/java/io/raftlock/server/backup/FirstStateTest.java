@@ -38,14 +38,25 @@ class FirstStateTest {
     @Test
     void aClockBehindTheCopyIsRefusedUnlessTheOperatorKnowsANumber() throws Exception {
         long ofCopy = FirstState.epochBase(COPIED, 0, NOW.plusSeconds(1), NONE);
-        assertThatThrownBy(() -> FirstState.epochBase(COPIED, ofCopy, NOW, NONE))
+        Instant later = NOW.plusSeconds(1);
+        assertThatThrownBy(() -> FirstState.epochBase(later, ofCopy, NOW, NONE))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("is behind the copy");
-        assertThatThrownBy(() -> FirstState.epochBase(NOW.plusMillis(1), 0, NOW, NONE))
-                .hasMessageContaining("is behind the copy");
-        assertThat(FirstState.epochBase(COPIED, ofCopy, NOW, OptionalLong.of(ofCopy + 5)))
+        assertThat(FirstState.epochBase(later, ofCopy, NOW, OptionalLong.of(ofCopy + 5)))
                 .isEqualTo(ofCopy + 5);
-        assertThat(FirstState.epochBase(COPIED, ofCopy, NOW, OptionalLong.of(3))).isEqualTo(ofCopy);
+        assertThat(FirstState.epochBase(later, ofCopy, NOW, OptionalLong.of(3))).isEqualTo(ofCopy);
+    }
+
+    @Test
+    void tokensAreAboveThoseIssuedAfterACopyThatWasAheadOfTheClock() throws Exception {
+        long ofCopy = FirstState.epochBase(COPIED, 0, COPIED, OptionalLong.of(1L << 60));
+        long lost = ofCopy + LogPosition.of(60_000 * 60, LogPosition.MAX_BATCH - 1).value();
+        assertThat(FirstState.epochBase(COPIED, ofCopy, NOW, NONE)).isGreaterThan(lost);
+    }
+
+    @Test
+    void aSecondRecoveryKeepsWhatWasLeftOfTheGracePeriod() {
+        assertThat(first(first(BackupTest.state())).graceEndMillis()).isEqualTo(30_000);
     }
 
     @Test

@@ -120,6 +120,7 @@ final class Samples {
             case SET_QUOTA_OF_STORED ->
                     new Command.SetQuota(
                             new Quota(Quota.Scope.CLIENT, "billing", Quota.Resource.LATCHES, 77));
+            case RESTART_GRACE -> new Command.RestartGrace(1L << 55, 10_000);
             case MALFORMED -> new Command.Malformed();
         };
     }

@@ -66,4 +66,28 @@ class GracePeriodTest {
         Command.Acquire acquire = new TestSession(before, new SessionSecret(1, 1)).acquire("a");
         assertThat(log.apply(acquire)).isEqualTo(new Outcome.Refused(ErrorCode.SESSION_EXPIRED));
     }
+
+    @Test
+    void aRestartProlongsTheGracePeriodAndLiftsTheTokens() {
+        long floor = EPOCH_BASE * 2;
+        Command open = TestLog.opening(new SessionSecret(1, 1), TestLog.TTL_MILLIS);
+        log.advanceMillis(GRACE_MILLIS - 1);
+        log.apply(new Command.RestartGrace(floor, GRACE_MILLIS));
+        log.apply(new Command.RestartGrace(1, 1));
+        log.restart();
+        log.advanceMillis(GRACE_MILLIS - 1);
+        assertThat(log.apply(open)).isEqualTo(BUSY);
+        log.advanceMillis(1);
+        assertThat(log.open().id().value()).isGreaterThan(floor);
+    }
+
+    @Test
+    void aClusterThatHasSessionsGoesOnServing() {
+        log.advanceMillis(GRACE_MILLIS);
+        TestSession session = log.open();
+        assertThat(log.apply(new Command.RestartGrace(EPOCH_BASE * 2, GRACE_MILLIS)))
+                .isEqualTo(new Outcome.Refused(ErrorCode.CHANGE_REFUSED));
+        assertThat(log.machine().isInGracePeriod()).isFalse();
+        assertThat(log.machine().isFromBeforeRestore(session.id())).isFalse();
+    }
 }

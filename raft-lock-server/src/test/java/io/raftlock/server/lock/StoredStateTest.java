@@ -220,7 +220,7 @@ class StoredStateTest {
                 .containsExactly(new LatchRecord(new LockName("l"), 2, 1, "careless", 600));
         assertThat(survivors.limits())
                 .containsExactly(new SemaphoreLimit(new LockName("s"), 2, "other", 0));
-        Grant reservation = survivors.reservations().get(0).hold();
+        Grant reservation = survivors.reservations(1).get(0).hold();
         assertThat(reservation.deadlineMillis()).isEqualTo(2_600);
         assertThat(reservation.handover()).isEqualTo(new Handover("careless", 2_600, null));
     }

@@ -59,6 +59,7 @@ final class TableCrowds {
                 "open over a quota",
                 ErrorCode.LIMIT_REACHED,
                 log.opening("client-7", User.ANYONE.id()));
+        meter.apply("restart grace", ErrorCode.CHANGE_REFUSED, new Command.RestartGrace(1, 1));
         meter.apply("malformed", ErrorCode.MALFORMED, new Command.Malformed());
         LeaderReads.measure(meter, new LockName("a"), crowd.get(1));
     }

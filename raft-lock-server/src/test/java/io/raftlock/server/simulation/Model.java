@@ -230,8 +230,9 @@ final class Model {
                     COUNT_DOWN_WITH_LIFETIME,
                     DELETE,
                     FORCE_DELETE,
+                    RESTART_GRACE,
                     SET_QUOTA_OF_STORED ->
-                    throw new IllegalArgumentException("only RandomLog makes " + command);
+                    throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.force((Command.ForceRelease) command, clockMillis);
             case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
@@ -527,8 +528,10 @@ final class Model {
     }
 
     private Outcome takeUp(long at, Command.TakeUp takeUp) {
+        // The first token of a restored cluster stands for all earlier ones.
+        long token = epochBase == 0 ? takeUp.token() : Math.max(takeUp.token(), epochBase + 1);
         Optional<Grant> reserved =
-                locks.get(takeUp.lock().name()).holdOf(NOBODY, takeUp.secret(), takeUp.token());
+                locks.get(takeUp.lock().name()).holdOf(NOBODY, takeUp.secret(), token);
         if (reserved.isEmpty() || isOver(reserved.get())) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }

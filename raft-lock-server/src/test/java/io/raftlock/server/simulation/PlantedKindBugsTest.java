@@ -32,7 +32,7 @@ class PlantedKindBugsTest {
                 "clockMillis + reservedMillis"),
         ANYBODY_CAN_TAKE_UP_A_DETACHED_HOLD(
                 "lock/ReservationCommands",
-                "locks.findHold(wanted.name(), nobody, takeUp.token())",
+                "locks.findHold(wanted.name(), nobody, reservedToken(takeUp))",
                 "java.util.Optional.ofNullable(locks.find(wanted.name())).map(Lock::oldestGrant).filter(hold -> hold.isReservation() && hold.token() == takeUp.token()).orElse(null)"),
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),

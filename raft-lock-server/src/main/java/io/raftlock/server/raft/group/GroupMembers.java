@@ -11,15 +11,20 @@ import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.Joining;
 import io.raftlock.server.raft.membership.MemberRegistry;
 import io.raftlock.server.raft.membership.MemberViews;
 import io.raftlock.server.raft.membership.MembershipChanger;
+import io.raftlock.server.raft.membership.StartErrors;
+import io.raftlock.server.raft.storage.DataDirectory;
+import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.PeerPings;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +39,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable Joining joining;
     private volatile @Nullable MembershipChanger changer;
     private volatile @Nullable MemberViews views;
+    private volatile @Nullable GraceKeeper grace;
+
+    /** Until then, a node that meets a successor fails its start instead of ending. */
+    private volatile boolean hasJoined;
 
     /**
      * @param fatal called when this node was removed from its cluster, and while it waits for
@@ -65,8 +74,32 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     private void removed() {
-        String what = "node %s was removed from its cluster".formatted(settings.nodeId());
+        Joining opened = joining;
+        if (opened == null || !opened.registry().isSuperseded()) {
+            end("node %s was removed from its cluster".formatted(settings.nodeId()));
+        } else if (hasJoined) {
+            end(StartErrors.superseded(settings));
+        }
+    }
+
+    private void end(String what) {
         fatal.fatal(what, new NodeRemovedException(what));
+    }
+
+    /** Waits until the node is a member; see {@link Joining#join}. */
+    DataDirectory join(Joining member, NettyRpcServer port, BooleanSupplier isStopped)
+            throws NodeStartException {
+        DataDirectory directory = member.join(port, isStopped);
+        hasJoined = true;
+        if (member.registry().isSuperseded()) {
+            throw StartErrors.forGood(StartErrors.superseded(settings));
+        }
+        return directory;
+    }
+
+    /** Keeps a restored cluster from serving beside the one that it replaces. */
+    void keepGrace(GraceKeeper keeper) {
+        grace = keeper;
     }
 
     /** Returns the addresses of all members but this node. */
@@ -92,9 +125,21 @@ final class GroupMembers implements LogListener, AutoCloseable {
     /** Goes on with a change that another leader has begun. */
     @Override
     public void leaderReady() {
+        GraceKeeper keeper = grace;
+        if (keeper != null) {
+            keeper.leaderReady();
+        }
         MembershipChanger running = changer;
         if (running != null) {
             running.wake();
+        }
+    }
+
+    @Override
+    public void leaderHeard(String memberId) {
+        GraceKeeper keeper = grace;
+        if (keeper != null) {
+            keeper.leaderHeard();
         }
     }
 

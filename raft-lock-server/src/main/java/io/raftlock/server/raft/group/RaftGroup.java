@@ -27,6 +27,7 @@ import io.raftlock.server.raft.engine.CheckedStorage;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.engine.EngineOptions;
 import io.raftlock.server.raft.engine.NodeInternals;
+import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.Joining;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DiskSpace;
@@ -82,6 +83,7 @@ public final class RaftGroup implements ReplicatedLog {
     private volatile @Nullable DiskWatch diskWatch;
 
     private volatile boolean isStopped;
+    private volatile LongSupplier tokenFloor = () -> 0;
 
     /**
      * @param fatal called if the node has started and then cannot go on
@@ -124,6 +126,14 @@ public final class RaftGroup implements ReplicatedLog {
     // -- start
 
     /**
+     * Sets what the tokens of a restored cluster are lifted above during its grace period. To be
+     * called before the start.
+     */
+    public void liftTokensAbove(LongSupplier floor) {
+        tokenFloor = floor;
+    }
+
+    /**
      * Binds the Raft port, opens the data directory and joins the group.
      *
      * @param listener receives the events of the log, also before this returns
@@ -148,10 +158,11 @@ public final class RaftGroup implements ReplicatedLog {
                             settings.network().security(),
                             settings.network().faults());
             members.watch(member.registry(), transport.pings());
+            members.keepGrace(new GraceKeeper(member.registry(), this, tokenFloor, callbacks));
             // The port first: if it is in use, nothing has been written yet.
             NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
             server = listening;
-            DataDirectory directory = member.join(listening, () -> isStopped);
+            DataDirectory directory = members.join(member, listening, () -> isStopped);
             proposer.start(stampMillis);
             CheckedStorage storage = new CheckedStorage(directory, failures, metrics().syncs());
             Node started = NodeInternals.create(settings.cluster(), member.self());

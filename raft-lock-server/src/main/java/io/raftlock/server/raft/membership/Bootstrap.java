@@ -6,8 +6,10 @@ import io.raftlock.server.raft.membership.Enrollment.State;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,9 @@ import java.util.function.Supplier;
  * @param isAllowed whether this node may help to bootstrap a cluster; it may always join one
  */
 record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) {
+    private static final Comparator<Enrollment> NEWER =
+            Comparator.comparingLong((Enrollment each) -> each.origin().epoch())
+                    .thenComparingLong(Enrollment::version);
 
     /** A peer's answer: its introduction, or null and the reason why there is none. */
     record Answer(@Nullable Introduction introduction, String failure) {
@@ -43,6 +48,18 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
 
         static Answer none(String failure) {
             return new Answer(null, failure);
+        }
+
+        boolean isFromMemberOf(String cluster) {
+            return introduction != null
+                    && introduction.enrollment().isMember()
+                    && introduction.enrollment().cluster().equals(cluster);
+        }
+
+        void ifIntroduced(Consumer<Introduction> action) {
+            if (introduction != null) {
+                action.accept(introduction);
+            }
         }
     }
 
@@ -116,7 +133,7 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
 
     /**
      * The answer of any member decides, as it knows whether this disk was invited. Of several, the
-     * one with the newest members counts.
+     * one of the newest cluster with the newest members counts.
      */
     private @Nullable Step joinOrRefuse(Enrollment own, Map<String, Answer> answers) {
         String witness = "";
@@ -125,7 +142,7 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
                 Enrollment its = introduction.enrollment();
-                if (cluster == null || its.version() > cluster.version()) {
+                if (cluster == null || NEWER.compare(its, cluster) > 0) {
                     cluster = its;
                     witness = each.getKey();
                 }
@@ -138,7 +155,8 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         if (!own.disk().isEmpty() && cluster.has(nodeId, own.disk())) {
             return new Step.Join(
                     own.as(State.MEMBER, cluster.cluster(), cluster.members())
-                            .with(cluster.version(), cluster.members()));
+                            .with(cluster.version(), cluster.members())
+                            .with(cluster.origin()));
         }
         MemberRecord known = cluster.member(nodeId).orElse(null);
         boolean isExpected = known != null && known.disk().isEmpty() && cluster.version() > 0;

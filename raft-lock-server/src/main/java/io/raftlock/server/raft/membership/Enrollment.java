@@ -21,9 +21,15 @@ import java.util.zip.CRC32C;
  * @param version of the {@link io.raftlock.server.lock.Membership} that the members are from; 0 if
  *     they were never in the replicated state
  * @param members of the cluster, also those that are being added
+ * @param origin of the cluster
  */
 record Enrollment(
-        State state, String disk, String cluster, long version, List<MemberRecord> members) {
+        State state,
+        String disk,
+        String cluster,
+        long version,
+        List<MemberRecord> members,
+        Origin origin) {
     private static final String FORMAT = "format=1";
     private static final String CHECKSUM = "crc32c=";
 
@@ -40,7 +46,9 @@ record Enrollment(
         /** May vote. */
         MEMBER("member"),
         /** Was a member, and never will be again with this disk. */
-        REMOVED("removed");
+        REMOVED("removed"),
+        /** Belongs to a cluster that a restored one has replaced, and never serves again. */
+        SUPERSEDED("superseded");
 
         private final String text;
 
@@ -51,6 +59,11 @@ record Enrollment(
 
     Enrollment {
         members = List.copyOf(members);
+    }
+
+    /** Makes one of a cluster that was bootstrapped. */
+    Enrollment(State state, String disk, String cluster, long version, List<MemberRecord> members) {
+        this(state, disk, cluster, version, members, Origin.BOOTSTRAP);
     }
 
     /** Makes one whose members were never in the replicated state. */
@@ -101,12 +114,16 @@ record Enrollment(
     }
 
     Enrollment as(State next, String nextCluster, List<MemberRecord> nextMembers) {
-        return new Enrollment(next, disk, nextCluster, version, nextMembers);
+        return new Enrollment(next, disk, nextCluster, version, nextMembers, origin);
     }
 
     /** Returns the same enrollment with the members of that version. */
     Enrollment with(long newVersion, List<MemberRecord> newMembers) {
-        return new Enrollment(state, disk, cluster, newVersion, newMembers);
+        return new Enrollment(state, disk, cluster, newVersion, newMembers, origin);
+    }
+
+    Enrollment with(Origin newOrigin) {
+        return new Enrollment(state, disk, cluster, version, members, newOrigin);
     }
 
     // -- as text
@@ -117,6 +134,10 @@ record Enrollment(
         out.append("disk=").append(disk).append('\n');
         out.append("cluster=").append(cluster).append('\n');
         out.append("version=").append(version).append('\n');
+        if (!origin.equals(Origin.BOOTSTRAP)) {
+            out.append("epoch=").append(origin.epoch()).append('\n');
+            out.append("grace-millis=").append(origin.graceMillis()).append('\n');
+        }
         members.forEach(member -> out.append("member=").append(line(member)).append('\n'));
         return out + CHECKSUM + checksum(out.toString()) + "\n";
     }
@@ -161,7 +182,10 @@ record Enrollment(
                 fields.getOrDefault("disk", ""),
                 fields.getOrDefault("cluster", ""),
                 number(fields.getOrDefault("version", "0")),
-                members);
+                members,
+                new Origin(
+                        number(fields.getOrDefault("epoch", "0")),
+                        number(fields.getOrDefault("grace-millis", "0"))));
     }
 
     /** Parses a member; versions before the replicated membership wrote only three parts. */

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** Asks other nodes who they are. */
 final class Inquiry implements AutoCloseable {
@@ -36,18 +38,32 @@ final class Inquiry implements AutoCloseable {
      * @param introduction of this node
      */
     Map<String, Answer> ask(Map<String, Endpoint> nodes, String introduction) {
-        Map<String, CompletableFuture<Answer>> asked = new HashMap<>();
+        return askUntil(nodes, introduction, answer -> false);
+    }
+
+    /** Like {@link #ask}, but returns the answers so far as soon as one of them is enough. */
+    Map<String, Answer> askUntil(
+            Map<String, Endpoint> nodes, String introduction, Predicate<Answer> isEnough) {
+        Map<String, Answer> answers = new ConcurrentHashMap<>();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
         nodes.forEach(
                 (id, address) ->
-                        asked.put(
-                                id,
-                                introducer
-                                        .introduce(address, introduction)
-                                        .thenApply(answer -> read(id, answer))
-                                        .exceptionally(Inquiry::noAnswer)));
-        Map<String, Answer> answers = new HashMap<>();
-        asked.forEach((id, answer) -> answers.put(id, answer.join()));
-        return answers;
+                        introducer
+                                .introduce(address, introduction)
+                                .thenApply(answer -> read(id, answer))
+                                .exceptionally(Inquiry::noAnswer)
+                                .thenAccept(
+                                        answer -> {
+                                            answers.put(id, answer);
+                                            if (isEnough.test(answer)
+                                                    || answers.size() == nodes.size()) {
+                                                done.complete(true);
+                                            }
+                                        }));
+        if (!nodes.isEmpty()) {
+            done.join();
+        }
+        return new HashMap<>(answers);
     }
 
     private Answer read(String id, String introduction) {

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
-import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
@@ -23,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,8 @@ public final class Joining {
     /**
      * Reads the node's enrollment; writes nothing.
      *
-     * @param removed called when the node learns that it was removed from its cluster
+     * @param removed called when the node learns that it was removed from its cluster, or that the
+     *     cluster was superseded
      * @param waiting called repeatedly while the node waits for other members
      */
     public Joining(GroupSettings settings, Runnable removed, Runnable waiting)
@@ -98,11 +99,10 @@ public final class Joining {
                 return new Enrollment(State.WAITING, known.disk(), "", configured);
             }
             if (known.state() == State.REMOVED) {
-                String what =
-                        ("node %s was removed from its cluster, and takes no part any more: to add it"
-                                        + " again, move %s away and start it empty")
-                                .formatted(settings.nodeId(), root);
-                throw new NodeStartException(what, new NodeRemovedException(what));
+                throw StartErrors.forGood(StartErrors.removed(settings));
+            }
+            if (known.state() == State.SUPERSEDED) {
+                throw StartErrors.forGood(StartErrors.superseded(settings));
             }
             return known.isMember() || known.hasSameAddresses(fresh) ? known : fresh;
         }
@@ -152,7 +152,8 @@ public final class Joining {
     }
 
     /**
-     * Waits until the node is a member, and that is on disk; returns its data directory.
+     * Waits until the node is a member, and that is on disk; returns its data directory. The node
+     * may turn out to be {@linkplain MemberRegistry#isSuperseded superseded}.
      *
      * @param port answers introductions of peers meanwhile, and nothing else
      * @param isStopped returns whether to give up
@@ -160,7 +161,8 @@ public final class Joining {
      */
     public DataDirectory join(NettyRpcServer port, BooleanSupplier isStopped)
             throws NodeStartException {
-        if (!registry.now().isMember()) {
+        boolean wasMember = registry.now().isMember();
+        if (!wasMember) {
             port.init(null);
             try (Inquiry inquiry = inquiry()) {
                 bootstrap(inquiry, isStopped);
@@ -170,10 +172,34 @@ public final class Joining {
         }
         // A second process with the same data is refused for that, whatever its address is.
         DataDirectory own = directory();
-        if (registry.now().version() > 0 && !isAtKnownAddress()) {
+        if (wasMember) {
+            lookForSuccessor();
+        }
+        if (registry.now().isMember() && registry.now().version() > 0 && !isAtKnownAddress()) {
             findNewAddress(isStopped);
         }
         return own;
+    }
+
+    /**
+     * Introduces this node to the others before its engine starts, so that members of a replaced
+     * cluster cannot elect a leader first. A member of the same cluster that runs has done so
+     * already, so its answer spares the wait for silent nodes.
+     */
+    private void lookForSuccessor() throws NodeStartException {
+        Enrollment own = registry.now();
+        Map<String, Endpoint> nodes = new HashMap<>(others());
+        own.members().stream()
+                .filter(member -> !member.id().equals(settings.nodeId()))
+                .forEach(member -> nodes.put(member.id(), Peers.endpoint(member.raftAddress())));
+        if (nodes.isEmpty()) {
+            return;
+        }
+        try (Inquiry inquiry = inquiry()) {
+            inquiry.askUntil(nodes, registry.own(), answer -> answer.isFromMemberOf(own.cluster()))
+                    .values()
+                    .forEach(answer -> answer.ifIntroduced(registry::meet));
+        }
     }
 
     private Inquiry inquiry() throws NodeStartException {
@@ -219,20 +245,10 @@ public final class Joining {
 
     private NodeStartException movedWithoutNotice() throws NodeStartException {
         String id = settings.nodeId();
-        String address = settings.self().raftAddress();
-        return new NodeStartException(
-                ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
-                                + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"
-                                + " start the node again")
-                        .formatted(
-                                id,
-                                address,
-                                registry.now()
-                                        .member(id)
-                                        .map(MemberRecord::raftAddress)
-                                        .orElse("no address"),
-                                id,
-                                address));
+        return StartErrors.movedWithoutNotice(
+                id,
+                settings.self().raftAddress(),
+                registry.now().member(id).map(MemberRecord::raftAddress).orElse("no address"));
     }
 
     /** Returns this node as the engine names it. Only for a member. */
@@ -280,16 +296,16 @@ public final class Joining {
             throws NodeStartException, IOException {
         Bootstrap bootstrap =
                 new Bootstrap(settings.nodeId(), Enrollment::randomId, settings.mayBootstrap());
-        while (!registry.now().isMember()) {
+        while (!registry.now().isMember() && !registry.isSuperseded()) {
             Enrollment own = registry.now();
-            Step step = bootstrap.next(own, inquiry.ask(others(), registry.own()));
+            Step step = bootstrap.next(own, inquiry.ask(othersAndClaimant(), registry.own()));
             if (step instanceof Step.Join join) {
                 registry.become(own, join.member());
             } else if (step instanceof Step.Invite invite) {
                 registry.become(own, invite.draft());
                 Map<String, Answer> unused = inquiry.ask(others(), registry.invitation());
             } else if (step instanceof Step.Refuse refusal) {
-                throw refused(refusal);
+                throw StartErrors.lostDisk(settings, refusal.member());
             } else if (step instanceof Step.Wait wait) {
                 logWait(
                         "A new cluster needs all its members once: node %s waits for %s"
@@ -309,16 +325,6 @@ public final class Joining {
                 settings.nodeId(),
                 settings.cluster(),
                 registry.now().cluster());
-    }
-
-    private NodeStartException refused(Step.Refuse refusal) {
-        return new NodeStartException(
-                ("node %s has no data in %s, but its cluster exists already, according to %s: without its"
-                                + " data it would endanger locks that are held. If \"data-dir\" is wrong or a"
-                                + " disk is not mounted, correct that; if the disk is lost, run \"raft-lock"
-                                + " members replace %s\" and start the node again (docs/operations.md, \"A disk"
-                                + " is lost\")")
-                        .formatted(settings.nodeId(), root, refusal.member(), settings.nodeId()));
     }
 
     private String noCluster() {
@@ -343,6 +349,18 @@ public final class Joining {
         return settings.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
                 .collect(Collectors.toMap(Member::id, member -> member.peer().getEndpoint()));
+    }
+
+    /** A cluster that has grown or moved may live on nodes that the configuration does not name. */
+    private Map<String, Endpoint> othersAndClaimant() {
+        Map<String, Endpoint> nodes = new HashMap<>(others());
+        registry.claimant()
+                .flatMap(peer -> peer.enrollment().member(peer.nodeId()))
+                .ifPresent(
+                        member ->
+                                nodes.putIfAbsent(
+                                        member.id(), Peers.endpoint(member.raftAddress())));
+        return nodes;
     }
 
     private void logWait(String what) {

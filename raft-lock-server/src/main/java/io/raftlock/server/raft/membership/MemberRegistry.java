@@ -15,8 +15,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Knows which disks belong to the cluster, and refuses messages of all others. A member that
@@ -50,8 +52,14 @@ public final class MemberRegistry implements Introductions {
     /** Changed with the lock held, since saving it takes time; read by any thread. */
     private volatile Enrollment now;
 
+    /** The last member of a cluster that has called this node as one of its own, before it was. */
+    private volatile @Nullable Introduction claimant;
+
+    private volatile Consumer<String> predecessorMet = node -> {};
+
     /**
-     * @param removed called once, when the node learns that it was removed from its cluster
+     * @param removed called once, when the node learns that it was removed from its cluster, or
+     *     that the cluster was superseded
      */
     MemberRegistry(
             String group,
@@ -81,6 +89,48 @@ public final class MemberRegistry implements Introductions {
     /** Whether the node knows the id of its cluster, and so recognises nodes of others. */
     public boolean knowsCluster() {
         return !now.cluster().isEmpty();
+    }
+
+    /** Whether the cluster of this node was replaced by a restored one. */
+    public boolean isSuperseded() {
+        return now.state() == State.SUPERSEDED;
+    }
+
+    /** Whether the cluster has members whose nodes have not shown up. */
+    boolean awaitsMembers() {
+        return now.version() == 0 || !knowsAllDisks();
+    }
+
+    /** Has the listener told the id of each node that answers for a cluster which this replaces. */
+    void onPredecessor(Consumer<String> listener) {
+        predecessorMet = listener;
+    }
+
+    /** Saves the base of the cluster's tokens if it has risen. May wait for the disk. */
+    synchronized void raiseEpoch(long epoch) {
+        if (now.isMember() && epoch > now.origin().epoch()) {
+            boolean unused = save(now.with(now.origin().withEpochAtLeast(epoch)));
+        }
+    }
+
+    /** Acts on a node of a cluster that has replaced this one, or that this one has replaced. */
+    void meet(Introduction peer) {
+        switch (Relation.of(new Introduction(group, nodeId, false, now), peer)) {
+            case SUCCESSOR -> supersede(peer.nodeId());
+            case PREDECESSOR -> predecessorMet.accept(peer.nodeId());
+            case NONE -> {}
+        }
+    }
+
+    /** The node ends even if that cannot be saved. */
+    private synchronized void supersede(String successor) {
+        if (now.isMember()) {
+            LOG.warn("Node {} belongs to a restored cluster that replaces this one", successor);
+            Enrollment next = now.as(State.SUPERSEDED, now.cluster(), now.members());
+            boolean unused = save(next);
+            now = next;
+            removed.run();
+        }
     }
 
     /** Returns the addresses of all members but this node. */
@@ -142,6 +192,10 @@ public final class MemberRegistry implements Introductions {
         Enrollment its = peer.enrollment();
         if (its.isMember() && !isOfAnotherCluster(peer)) {
             learnMembers(its.version(), its.members());
+            if (its.origin().epoch() > now.origin().epoch()
+                    && its.cluster().equals(now.cluster())) {
+                raiseEpoch(its.origin().epoch());
+            }
         }
     }
 
@@ -161,6 +215,8 @@ public final class MemberRegistry implements Introductions {
             Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
             if (peer != null && peer.isInvitation()) {
                 accept(peer);
+            } else if (peer != null && isClaimedBy(peer)) {
+                claimant = peer;
             }
             return refusal(peer);
         } catch (IllegalArgumentException unreadable) {
@@ -180,6 +236,20 @@ public final class MemberRegistry implements Introductions {
         } catch (IllegalArgumentException unreadable) {
             return logRefusal("its introduction is invalid: " + unreadable.getMessage());
         }
+    }
+
+    private boolean isClaimedBy(Introduction peer) {
+        Enrollment own = now;
+        return !own.isMember()
+                && peer.enrollment().isMember()
+                && peer.group().equals(group)
+                && Relation.isListed(
+                        new Introduction(group, nodeId, false, own), peer.enrollment());
+    }
+
+    /** Returns a member that has called this node, whose configuration may not name it. */
+    Optional<Introduction> claimant() {
+        return Optional.ofNullable(claimant);
     }
 
     /** Saves the invitation before it is answered; if that fails, the node is not invited. */
@@ -204,6 +274,9 @@ public final class MemberRegistry implements Introductions {
     }
 
     private @Nullable String refusal(@Nullable Introduction peer) {
+        if (peer != null) {
+            meet(peer);
+        }
         if (!now.isMember()) {
             return "node %s is no member yet".formatted(nodeId);
         }
@@ -276,7 +349,7 @@ public final class MemberRegistry implements Introductions {
      * answers.
      */
     private synchronized void learnDisk(Introduction peer) {
-        if (now.version() > 0) {
+        if (now.version() > 0 || !now.isMember()) {
             return;
         }
         Enrollment its = peer.enrollment();

@@ -89,7 +89,9 @@ final class Newcomers implements AutoCloseable {
         if (inquiry == null) {
             inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));
         }
-        return inquiry.ask(nodes, registry.own());
+        Map<String, Answer> answers = inquiry.ask(nodes, registry.own());
+        answers.values().forEach(answer -> answer.ifIntroduced(registry::meet));
+        return answers;
     }
 
     private String ownAddress() {

@@ -55,7 +55,7 @@ public final class OfflineDirectory implements AutoCloseable {
     static OfflineDirectory open(Path root, String cluster, String nodeId, Mover mover)
             throws NodeStartException {
         try {
-            Files.createDirectories(root);
+            PrivateDirectory.create(root);
             FileChannel lock = DataDirectory.lock(root);
             OfflineDirectory opened = new OfflineDirectory(root, lock, mover);
             try {
@@ -66,6 +66,7 @@ public final class OfflineDirectory implements AutoCloseable {
                 }
                 Optional<String> unused =
                         DataDirectory.membership(root, cluster, nodeId, Function.identity());
+                PrivateDirectory.restrict(root);
                 return opened;
             } catch (IOException | NodeStartException failure) {
                 opened.close();

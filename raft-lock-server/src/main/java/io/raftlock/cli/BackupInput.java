@@ -1,0 +1,62 @@
+package io.raftlock.cli;
+
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.backup.Backup;
+import io.raftlock.server.backup.BackupException;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads a backup from a file, a pipe or the standard input. */
+final class BackupInput {
+    private BackupInput() {}
+
+    /** Returns how messages name the file. */
+    static String nameOf(Path file) {
+        return StandardStreams.isDash(file) ? "the standard input" : file.toString();
+    }
+
+    /**
+     * @param file or "-" for the standard input
+     * @throws CommandException if there is no whole backup
+     */
+    static Backup read(Path file) {
+        try {
+            if (StandardStreams.isDash(file)) {
+                StandardStreams.refuseTerminal(0, "pipe a backup into the command, or name a file");
+                return spooled(System.in, nameOf(file));
+            }
+            if (Files.isRegularFile(file)) {
+                return Backup.read(file);
+            }
+            try (InputStream pipe = Files.newInputStream(file)) {
+                return spooled(pipe, nameOf(file));
+            }
+        } catch (BackupException refused) {
+            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
+        } catch (IOException failure) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "%s cannot be read (%s): name a file that \"raft-lock backup\" wrote"
+                            .formatted(nameOf(file), failure));
+        }
+    }
+
+    /** The checksum is at the end, and is checked before anything is decoded. */
+    private static Backup spooled(InputStream in, String name) throws IOException, BackupException {
+        try (FileChannel spool = StandardStreams.spoolFile()) {
+            OutputStream out = Channels.newOutputStream(spool);
+            // What is no backup may never end, as /dev/zero.
+            byte[] head = in.readNBytes(Backup.HEAD_BYTES);
+            Backup.requireHead(name, head);
+            out.write(head);
+            in.transferTo(out);
+            return Backup.read(name, spool);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.raftlock.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.protocol.Quota;
+import io.raftlock.server.config.PrintableText;
+import io.raftlock.server.lock.LatchRecord;
+import io.raftlock.server.lock.LockRecord;
+import io.raftlock.server.lock.SemaphoreLimit;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Survivors;
+import io.raftlock.server.lock.User;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What a restore or a recovery brings back from a copy, for people and for programs. */
+final class RestoredContents {
+    /** Of each kind, in the text. */
+    private static final int MOST_SHOWN = 20;
+
+    private final Snapshot copy;
+    private final List<LockRecord> reservations;
+    private final List<LatchRecord> latches;
+    private final List<SemaphoreLimit> semaphores;
+
+    RestoredContents(Snapshot copy) {
+        this.copy = copy;
+        Survivors survivors = new Survivors(copy);
+        reservations = survivors.reservations(copy.epochBase());
+        latches = survivors.latches();
+        semaphores = survivors.limits();
+    }
+
+    List<String> lines() {
+        return List.of(
+                "All %d sessions end, and %d locks become free. These come back as they were then, also if"
+                                .formatted(
+                                        copy.sessions().size(),
+                                        copy.locks().size() - reservations.size())
+                        + " they were changed or removed later:",
+                copy.users().isEmpty()
+                        ? "  users         none: everybody may use all locks"
+                        : line("users", copy.users(), user -> PrintableText.quoted(user.name())),
+                line("quotas", copy.quotas(), RestoredContents::text),
+                line("reservations", reservations, RestoredContents::text),
+                line("latches", latches, RestoredContents::text),
+                line("semaphores", semaphores, RestoredContents::text));
+    }
+
+    private static <T> String line(String label, List<T> all, Function<T, String> text) {
+        String shown = all.stream().limit(MOST_SHOWN).map(text).collect(Collectors.joining(", "));
+        int more = all.size() - MOST_SHOWN;
+        return "  %-14s%s%s"
+                .formatted(
+                        label,
+                        all.isEmpty() ? "none" : shown,
+                        more > 0 ? " and " + more + " more" : "");
+    }
+
+    private static String text(Quota quota) {
+        return "%d %s for %s %s"
+                .formatted(
+                        quota.most(),
+                        word(quota.resource()),
+                        word(quota.scope()),
+                        PrintableText.quoted(quota.name()));
+    }
+
+    private static String text(LockRecord reserved) {
+        return "%s (taken for %s)"
+                .formatted(
+                        LockText.name(reserved.name()),
+                        LockText.time(reserved.hold().deadlineMillis()));
+    }
+
+    private static String text(LatchRecord latch) {
+        return "%s (%d of %d left)"
+                .formatted(LockText.name(latch.name()), latch.remaining(), latch.count());
+    }
+
+    private static String text(SemaphoreLimit limit) {
+        return "%s (%d permits)".formatted(LockText.name(limit.name()), limit.permits());
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns all of it, however much that is. */
+    ObjectNode json() {
+        ObjectNode root = JsonText.object();
+        List.of("users", "quotas", "reservations", "latches", "semaphores").forEach(root::putArray);
+        for (User user : copy.users()) {
+            root.withArray("users").add(user.name());
+        }
+        for (Quota quota : copy.quotas()) {
+            root.withArray("quotas")
+                    .addObject()
+                    .put("scope", word(quota.scope()))
+                    .put("name", quota.name())
+                    .put("resource", word(quota.resource()))
+                    .put("most", quota.most());
+        }
+        for (LockRecord reserved : reservations) {
+            root.withArray("reservations")
+                    .addObject()
+                    .put("name", reserved.name().value())
+                    .put("leftMillis", reserved.hold().deadlineMillis());
+        }
+        for (LatchRecord latch : latches) {
+            root.withArray("latches")
+                    .addObject()
+                    .put("name", latch.name().value())
+                    .put("count", latch.count())
+                    .put("remaining", latch.remaining());
+        }
+        for (SemaphoreLimit limit : semaphores) {
+            root.withArray("semaphores")
+                    .addObject()
+                    .put("name", limit.name().value())
+                    .put("permits", limit.permits());
+        }
+        return root;
+    }
+}

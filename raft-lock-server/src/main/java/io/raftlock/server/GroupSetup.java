@@ -1,0 +1,76 @@
+package io.raftlock.server;
+
+import io.raftlock.server.config.ConfigException;
+import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.raft.GroupSettings;
+import io.raftlock.server.raft.Member;
+import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.Tuning;
+import io.raftlock.server.raft.membership.Census;
+import io.raftlock.server.raft.transport.TlsTransport;
+import io.raftlock.server.raft.transport.TransportSecurity;
+import io.raftlock.server.tls.NodeTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Turns a node's configuration into what it needs to talk to the other nodes. */
+public final class GroupSetup {
+    private GroupSetup() {}
+
+    /**
+     * Asks the members whether they run, with the certificate of this node.
+     *
+     * @throws ConfigException if its TLS files cannot be used
+     */
+    public static Census census(NodeConfig config) throws NodeStartException {
+        try (NodeTls tls = tls(config)) {
+            return Census.take(settings(config, tls));
+        }
+    }
+
+    /** Returns null for a node without TLS. */
+    static @Nullable NodeTls tls(NodeConfig config) {
+        ServerConfig.Member self = config.server().self();
+        List<String> hosts = List.of(self.raft().host(), self.client().host());
+        return config.server()
+                .tls()
+                .map(files -> new NodeTls(files, config.requiresExtendedKeyUsage(), hosts))
+                .orElse(null);
+    }
+
+    static GroupSettings settings(NodeConfig whole, @Nullable NodeTls tls) {
+        ServerConfig config = whole.server();
+        TransportSecurity security =
+                tls == null
+                        ? TransportSecurity.PLAIN
+                        : new TlsTransport(tls.nodePort(), tls.links());
+        return new GroupSettings(
+                config.cluster(),
+                config.nodeId(),
+                config.members().stream().map(GroupSetup::member).toList(),
+                new GroupSettings.Storage(config.dataDir(), config.limits().lowDiskBytes()),
+                new GroupSettings.Network(
+                        config.raftAddress().host(),
+                        security,
+                        GroupSettings.Network.PLAIN.faults()),
+                new Tuning(
+                        Tuning.DEFAULT.electionTimeoutMillis(),
+                        Tuning.DEFAULT.electionDelayMillis(),
+                        (int) config.snapshot().interval().toSeconds(),
+                        config.snapshot().margin(),
+                        Tuning.DEFAULT.entriesInFlight(),
+                        config.limits().outstandingCommands()),
+                whole.mayBootstrap());
+    }
+
+    private static Member member(ServerConfig.Member member) {
+        return new Member(
+                member.id(),
+                member.raft().host(),
+                member.raft().port(),
+                member.client().toString());
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.SessionId;
+
+/**
+ * What separates a restored cluster from those before it: the base of its tokens and ids, and the
+ * grace period in which it opens no session. Both are 0 in a cluster that was never restored. Owned
+ * by the state machine.
+ */
+final class Epoch {
+    private long base;
+    private long graceEndMillis;
+
+    Epoch(long base, long graceEndMillis) {
+        this.base = base;
+        this.graceEndMillis = graceEndMillis;
+    }
+
+    /**
+     * Returns the token that a reservation gets in a restored cluster. Nobody was given it and it
+     * is above all earlier ones, so the reservation's old token validates as stale.
+     */
+    static long tokenOfRestoredReservation(long base) {
+        return base + 1;
+    }
+
+    long base() {
+        return base;
+    }
+
+    long graceEndMillis() {
+        return graceEndMillis;
+    }
+
+    /** Returns the token or id that belongs to that position. */
+    long numberAt(LogPosition at) {
+        return base + at.value();
+    }
+
+    boolean isRestored() {
+        return base > 0;
+    }
+
+    /** Whether a session with this id can only have been opened before a restore. */
+    boolean isEarlier(SessionId id) {
+        return isRestored() && id.value() <= base;
+    }
+
+    /** Whether the token was not issued in this epoch. */
+    boolean isEarlier(long token) {
+        return isRestored() && token <= tokenOfRestoredReservation(base);
+    }
+
+    /** Never lowers the base or shortens the grace period. */
+    void restart(LogPosition at, long clockMillis, Command.RestartGrace restart) {
+        base = Math.max(base, restart.tokenFloor() - at.value());
+        graceEndMillis = Math.max(graceEndMillis, clockMillis + restart.graceMillis());
+    }
+}

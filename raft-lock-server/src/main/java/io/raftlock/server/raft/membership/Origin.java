@@ -1,0 +1,16 @@
+package io.raftlock.server.raft.membership;
+
+/**
+ * Whether a cluster began with a restore, as its members tell other nodes.
+ *
+ * @param epoch the highest base of the cluster's tokens that the node knows; 0 if it was
+ *     bootstrapped. Of two clusters, the one with the higher epoch is the successor
+ * @param graceMillis the length of its grace period; 0 if unknown
+ */
+record Origin(long epoch, long graceMillis) {
+    static final Origin BOOTSTRAP = new Origin(0, 0);
+
+    Origin withEpochAtLeast(long other) {
+        return new Origin(Math.max(epoch, other), graceMillis);
+    }
+}

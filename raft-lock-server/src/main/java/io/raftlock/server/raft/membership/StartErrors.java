@@ -1,0 +1,57 @@
+package io.raftlock.server.raft.membership;
+
+import io.raftlock.server.raft.GroupSettings;
+import io.raftlock.server.raft.NodeRemovedException;
+import io.raftlock.server.raft.NodeStartException;
+
+/** Why a node must not take part in its cluster, and what the operator can do. */
+public final class StartErrors {
+    private StartErrors() {}
+
+    /** Says that a restored cluster has replaced that of the node. */
+    public static String superseded(GroupSettings settings) {
+        return ("node %s has the data of a cluster that \"restore\" or \"recover\" has replaced, and"
+                        + " must not serve again: to join the new cluster, move %s away and start the node empty;"
+                        + " to go on with this data instead, stop all nodes and run \"raft-lock recover\" here")
+                .formatted(settings.nodeId(), settings.storage().directory());
+    }
+
+    static String removed(GroupSettings settings) {
+        return ("node %s was removed from its cluster, and takes no part any more: to add it"
+                        + " again, move %s away and start it empty")
+                .formatted(settings.nodeId(), settings.storage().directory());
+    }
+
+    /** Returns the failure of a start that no later start with the same data will get past. */
+    public static NodeStartException forGood(String what) {
+        return new NodeStartException(what, new NodeRemovedException(what));
+    }
+
+    /**
+     * @param witness the member that knows the node with another disk
+     */
+    static NodeStartException lostDisk(GroupSettings settings, String witness) {
+        return new NodeStartException(
+                ("node %s has no data in %s, but its cluster exists already, according to %s: without its"
+                                + " data it would endanger locks that are held. If \"data-dir\" is wrong or a"
+                                + " disk is not mounted, correct that; if the disk is lost, run \"raft-lock"
+                                + " members replace %s\" and start the node again (docs/operations.md, \"A disk"
+                                + " is lost\")")
+                        .formatted(
+                                settings.nodeId(),
+                                settings.storage().directory(),
+                                witness,
+                                settings.nodeId()));
+    }
+
+    /**
+     * @param known where the cluster has the node
+     */
+    static NodeStartException movedWithoutNotice(String id, String configured, String known) {
+        return new NodeStartException(
+                ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
+                                + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"
+                                + " start the node again")
+                        .formatted(id, configured, known, id, configured));
+    }
+}

@@ -1,0 +1,167 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.cli.Machines.Machine;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.Patience;
+import io.raftlock.testkit.host.Await;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The mistakes that would leave two clusters with one name. */
+class TwoClustersTest {
+    private Machines machines;
+    private Machine n1;
+    private Machine n2;
+    private Machine n3;
+    private String backup;
+
+    @BeforeEach
+    void bootstrap(@TempDir Path folder) throws IOException {
+        machines = new Machines(folder);
+        n1 = machines.get(1);
+        n2 = machines.get(2);
+        n3 = machines.get(3);
+        machines.bootstrap();
+        backup = folder.resolve("backup").toString();
+        assertThat(n1.run("backup", backup)).isZero();
+    }
+
+    @AfterEach
+    void stop() {
+        machines.close();
+        assertThat(machines.crashes).isEmpty();
+    }
+
+    @Test
+    void restoreAndRecoverAreRefusedWhileAMemberRuns() {
+        n1.stop();
+        n2.stop();
+        CapturedProgram shell = n1.shell();
+        assertThat(shell.run("recover", "--yes")).isEqualTo(2);
+        assertThat(shell.err()).contains("the cluster still runs on n3 at " + n3.raft);
+        assertThat(n1.cluster()).isEqualTo(n3.cluster());
+
+        n1.wipe();
+        assertThat(n1.run("restore", backup)).isEqualTo(2);
+        assertThat(n1.cluster()).isEmpty();
+
+        n3.stop();
+        shell = n1.shell();
+        assertThat(shell.run("restore", backup)).isZero();
+        assertThat(shell.err()).contains("no answer from n2", "no answer from n3");
+    }
+
+    @Test
+    void anOldClusterEndsWhenItMeetsItsSuccessorWhichWaitsForItsHolders() throws Exception {
+        machines.killAll();
+        assertThat(n1.run("recover", "--yes")).isZero();
+        // Most of the grace period passes before the old cluster serves again.
+        n1.start();
+        Thread.sleep(Duration.ofSeconds(7).toMillis());
+        n1.kill();
+        n2.start();
+        n3.start();
+        try (RaftLockClient old = client(n2)) {
+            LockGrant held = old.lock("job").acquire();
+            n2.kill();
+            n3.kill();
+            // A holder that is cut off would believe in its lock for this long.
+            long believedUntilNanos = System.nanoTime() + held.remaining().toNanos();
+
+            n1.start();
+            assertThat(token(n1)).isGreaterThan(held.token().value());
+            assertThat(System.nanoTime() - believedUntilNanos).isPositive();
+        }
+        n2.start();
+        assertThat(n2.isRunning()).isFalse();
+        assertThat(n2.lastWords).contains("\"restore\" or \"recover\" has replaced");
+        n1.kill();
+        n2.start();
+        assertThat(n2.isRunning()).isFalse();
+    }
+
+    @Test
+    void runningOldNodesStopAndTheirAddressesJoinTheSuccessor() {
+        machines.killAll();
+        assertThat(n1.run("recover", "--yes")).isZero();
+        n2.start();
+        n3.start();
+        n1.start();
+        for (Machine old : List.of(n2, n3)) {
+            old.awaitExit();
+            assertThat(old.isSuperseded()).isTrue();
+            old.wipe();
+            old.start();
+        }
+        assertThat(n1.run("check", "n3", "--wait", Patience.SECONDS + "s")).isZero();
+    }
+
+    @Test
+    void ofARestoreOnEveryMemberTheOneThatStartsFirstHasTheHighestTokensAndEndsTheOthers()
+            throws Exception {
+        machines.configured().forEach(Machine::wipe);
+        for (Machine node : machines.configured()) {
+            assertThat(node.run("restore", backup)).isZero();
+        }
+        n3.start();
+        long first = token(n3);
+        n3.kill();
+        n1.start();
+        assertThat(token(n1)).isGreaterThan(first);
+
+        for (Machine other : List.of(n2, n3)) {
+            other.start();
+            other.awaitExit();
+            assertThat(other.isSuperseded()).isTrue();
+        }
+        assertThat(n1.isServing()).isTrue();
+    }
+
+    @Test
+    void nodesThatMustNotBootstrapWaitForARestore() throws Exception {
+        machines.configure(false);
+        machines.configured().forEach(Machine::wipe);
+        machines.configured().forEach(Machine::start);
+        assertThat(n1.run("status", "--wait", "2s")).isEqualTo(1);
+        assertThat(n1.cluster()).isEmpty();
+
+        n2.kill();
+        assertThat(n2.run("restore", backup)).isZero();
+        n2.start();
+        assertThat(n2.run("check", "n1", "--wait", Patience.SECONDS + "s")).isZero();
+    }
+
+    @Test
+    void emptyNodesJoinAClusterThatLivesOnANodeWhichTheyDoNotKnow() {
+        Machine n4 = machines.get(4);
+        machines.configured().forEach(Machine::wipe);
+        assertThat(n4.run("restore", backup)).isZero();
+        n4.start();
+        for (Machine node : machines.configured()) {
+            node.start();
+            Await.until(node + " joins", Patience.LONG, node::isServing);
+            assertThat(node.cluster()).isEqualTo(n4.cluster());
+        }
+    }
+
+    private static long token(Machine at) {
+        try (RaftLockClient client = client(at)) {
+            return client.lock("job").tryAcquire(Patience.LONG).orElseThrow().token().value();
+        }
+    }
+
+    private static RaftLockClient client(Machine at) {
+        return RaftLockClient.builder().endpoints(at.client).build();
+    }
+}
