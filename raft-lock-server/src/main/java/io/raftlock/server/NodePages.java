@@ -49,7 +49,7 @@ final class NodePages implements AdminPages {
         if (leadership.leading()) {
             return serving(nodeId + " leads in term " + leadership.term());
         }
-        if (leadership.leaderId().isEmpty() || leadership.leaderId().equals(nodeId)) {
+        if (!leadership.isServing(nodeId)) {
             return new Health(false, nodeId + " knows no leader: state " + leadership.role());
         }
         return serving(nodeId + " follows " + leadership.leaderId());

@@ -2,10 +2,8 @@ package io.raftlock.server.admin;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -16,6 +14,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftlock.server.wire.ConnectionLog;
+import io.raftlock.server.wire.HttpRules;
+import io.raftlock.server.wire.LingeringClose;
 
 import java.nio.charset.StandardCharsets;
 
@@ -23,12 +23,14 @@ import java.nio.charset.StandardCharsets;
 final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     static final ConnectionLog CLOSED = new ConnectionLog("HTTP port");
 
-    private static final int MAX_BODY_BYTES = 8 * 1024;
+    static final int MAX_BODY_BYTES = 8 * 1024;
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
     private final AdminPages pages;
+    private final HttpRules rules;
 
-    AdminConnection(AdminPages pages) {
+    AdminConnection(AdminPages pages, HttpRules rules) {
+        this.rules = rules;
         this.pages = pages;
     }
 
@@ -38,15 +40,17 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
             CLOSED.close(ctx.channel(), "it asks for more and does not read its answers");
             return;
         }
-        FullHttpResponse response = answer(request);
-        boolean keepAlive =
-                request.decoderResult().isSuccess()
-                        && HttpUtil.isKeepAlive(request)
-                        && !hasBody(request);
-        HttpUtil.setKeepAlive(response, keepAlive);
+        if (request.decoderResult().isSuccess() && hasBody(request)) {
+            rules.acceptNoMore();
+        }
+        send(ctx, answer(request), rules.isLastRequest());
+    }
+
+    static void send(ChannelHandlerContext ctx, FullHttpResponse response, boolean isLast) {
+        HttpUtil.setKeepAlive(response, !isLast);
         ChannelFuture written = ctx.writeAndFlush(response);
-        if (!keepAlive) {
-            written.addListener(ChannelFutureListener.CLOSE);
+        if (isLast) {
+            written.addListener(done -> LingeringClose.begin(ctx.channel()));
         }
     }
 
@@ -57,35 +61,36 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     }
 
     private FullHttpResponse answer(HttpRequest request) {
-        if (request.decoderResult().cause() instanceof TooLongFrameException) {
-            return text(HttpResponseStatus.BAD_REQUEST, "the address or the headers are too long");
-        }
-        if (!request.decoderResult().isSuccess()) {
-            return text(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
+        if (request.decoderResult().isFailure()) {
+            HttpRules.Violation violation = HttpRules.Violation.of(request.decoderResult().cause());
+            return text(violation.status(), violation.reason());
         }
         if (HttpUtil.getContentLength(request, 0L) > MAX_BODY_BYTES) {
             return text(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                     "the request is too long: send it without a body");
         }
-        if (!request.method().equals(HttpMethod.GET)) {
-            return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET is served here");
-        }
         String path = new QueryStringDecoder(request.uri()).rawPath();
+        if (!path.equals("/metrics") && !path.equals("/health")) {
+            return text(
+                    HttpResponseStatus.NOT_FOUND,
+                    "there is nothing at " + path + ": see /health and /metrics");
+        }
+        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+            FullHttpResponse refusal =
+                    text(
+                            HttpResponseStatus.METHOD_NOT_ALLOWED,
+                            "only GET and HEAD are served here");
+            refusal.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+            return refusal;
+        }
         if (path.equals("/metrics")) {
             return text(HttpResponseStatus.OK, pages.metrics());
         }
-        if (path.equals("/health")) {
-            AdminPages.Health health = pages.health();
-            return text(
-                    health.isServing()
-                            ? HttpResponseStatus.OK
-                            : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    health.text());
-        }
+        AdminPages.Health health = pages.health();
         return text(
-                HttpResponseStatus.NOT_FOUND,
-                "there is nothing at " + path + ": see /health and /metrics");
+                health.isServing() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                health.text());
     }
 
     static FullHttpResponse text(HttpResponseStatus status, String text) {

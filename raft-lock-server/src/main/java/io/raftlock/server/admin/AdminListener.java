@@ -10,6 +10,7 @@ import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
+import io.raftlock.server.wire.HttpRules;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -61,16 +62,18 @@ public final class AdminListener implements AutoCloseable {
                     channel, "there are %d already".formatted(MAX_CONNECTIONS));
             return;
         }
+        HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);
         channel.pipeline()
                 .addLast(
                         tls == null
                                 ? new PlainPort("HTTP port")
                                 : tls.entrance(PlainRefusal::replaceConnection),
                         new HttpServerCodec(),
+                        rules,
                         // After the decoder, so that single bytes do not count.
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
-                        new AdminConnection(pages));
+                        new AdminConnection(pages, rules));
     }
 
     /** Closes the port and all connections. */

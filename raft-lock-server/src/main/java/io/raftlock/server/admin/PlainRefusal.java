@@ -1,6 +1,5 @@
 package io.raftlock.server.admin;
 
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -15,11 +14,12 @@ final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
-        ctx.writeAndFlush(
-                        AdminConnection.text(
-                                HttpResponseStatus.BAD_REQUEST,
-                                "this port takes HTTPS alone: begin the address with https://"))
-                .addListener(ChannelFutureListener.CLOSE);
+        AdminConnection.send(
+                ctx,
+                AdminConnection.text(
+                        HttpResponseStatus.BAD_REQUEST,
+                        "this port takes HTTPS alone: begin the address with https://"),
+                true);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpContentException;
+import io.raftlock.server.wire.HttpRules;
+import io.raftlock.server.wire.LingeringClose;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private final Routes routes;
     private final Connections connections;
+    private final HttpRules rules;
     private @Nullable Future<?> idleTimer;
 
     /** Set from the arrival of a request until its answer is written. */
@@ -28,7 +31,8 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private boolean isLast;
     private boolean lacksTls;
 
-    ApiConnection(Routes routes, Connections connections) {
+    ApiConnection(Routes routes, Connections connections, HttpRules rules) {
+        this.rules = rules;
         this.routes = routes;
         this.connections = connections;
     }
@@ -57,6 +61,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (abandoned != null || isLast) {
             // Pipelining. Callers send again what is unanswered when the connection closes.
             isLast = true;
+            rules.acceptNoMore();
             ctx.channel().config().setAutoRead(false);
             return;
         }
@@ -64,14 +69,14 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         connections.busy(ctx.channel());
         CompletableFuture<Boolean> hangUp = new CompletableFuture<>();
         abandoned = hangUp;
-        isLast = !HttpUtil.isKeepAlive(request) || !request.protocolVersion().isKeepAliveDefault();
+        isLast = rules.isLastRequest();
         ApiError objection = objectionTo(request);
         if (objection == null) {
             routes.answer(ctx.channel(), request, hangUp)
                     .thenAccept(response -> send(ctx, response));
         } else {
             // Closing amid a long body would reset the connection before the caller has read why.
-            isLast = !objection.is(ApiError.Code.TOO_LARGE);
+            isLast |= !objection.is(ApiError.Code.TOO_LARGE);
             send(ctx, Replies.error(objection));
         }
     }
@@ -89,8 +94,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 ? new ApiError(
                         ApiError.Code.TOO_LARGE,
                         "a body may have at most %d bytes".formatted(BoundedBody.MAX_BYTES))
-                : ApiError.malformed(
-                        "expected HTTP/1.1 with at most 4 KiB of request line and 8 KiB of headers");
+                : ApiError.of(HttpRules.Violation.of(request.decoderResult().cause()));
     }
 
     private void send(ChannelHandlerContext ctx, FullHttpResponse response) {
@@ -103,8 +107,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .addListener(
                         written -> {
                             abandoned = null;
-                            if (isLast || !written.isSuccess()) {
+                            if (!written.isSuccess()) {
                                 ctx.close();
+                            } else if (isLast) {
+                                LingeringClose.begin(ctx.channel());
                             }
                         });
     }

@@ -2,6 +2,7 @@ package io.raftlock.server.api;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.wire.HttpRules;
 
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,10 @@ final class ApiError extends RuntimeException {
 
     static ApiError malformed(String message) {
         return new ApiError(ErrorCode.MALFORMED, message);
+    }
+
+    static ApiError of(HttpRules.Violation violation) {
+        return new ApiError(violation.status().code(), ErrorCode.MALFORMED, violation.reason());
     }
 
     static ApiError of(Response.Refused refused) {

@@ -10,6 +10,7 @@ import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.HttpRules;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -76,13 +77,15 @@ public final class ApiListener implements AutoCloseable {
             channel.close();
             return;
         }
-        ApiConnection connection = new ApiConnection(routes, connections);
+        HttpRules rules = new HttpRules(BoundedBody.MAX_BYTES);
+        ApiConnection connection = new ApiConnection(routes, connections, rules);
         channel.pipeline()
                 .addLast(
                         tls == null
                                 ? new PlainPort("API port")
                                 : tls.entrance(plain -> connection.refusePlain()),
                         new HttpServerCodec(),
+                        rules,
                         new BoundedBody(),
                         connection);
     }

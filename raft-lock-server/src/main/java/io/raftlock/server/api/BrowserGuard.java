@@ -34,6 +34,10 @@ final class BrowserGuard {
      * need: the node has no certificate for that name.
      */
     void requireOwnHost(HttpHeaders headers) {
+        if (!headers.contains(HttpHeaderNames.HOST)) {
+            // HTTP/1.0 allows that, and no browser does it.
+            return;
+        }
         Matcher authority = AUTHORITY.matcher(headers.get(HttpHeaderNames.HOST, ""));
         if (!authority.matches()) {
             throw ApiError.malformed(

@@ -16,6 +16,7 @@ import io.raftlock.protocol.ProtocolLimits;
 
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -51,7 +52,12 @@ final class Fields {
         }
     }
 
+    static Fields none() {
+        return new Fields(Replies.object(), true, List.of());
+    }
+
     static Fields ofBody(byte[] body, List<String> known) {
+        requireNoByteOrderMark(body);
         try {
             JsonNode values = JSON.readTree(ExactText.decode(body));
             if (!values.isObject()) {
@@ -68,6 +74,18 @@ final class Fields {
                                     ? ""
                                     : ": see line %d, column %d"
                                             .formatted(at.getLineNr(), at.getColumnNr())));
+        }
+    }
+
+    private static void requireNoByteOrderMark(byte[] body) {
+        String start = HexFormat.of().formatHex(body, 0, Math.min(3, body.length));
+        if (start.equals("efbbbf")) {
+            throw ApiError.malformed(
+                    "the body begins with a byte order mark (BOM): send UTF-8 without one");
+        }
+        if (start.startsWith("fffe") || start.startsWith("feff")) {
+            throw ApiError.malformed(
+                    "the body begins with the byte order mark (BOM) of UTF-16: send UTF-8 without one");
         }
     }
 
@@ -150,6 +168,12 @@ final class Fields {
     /** Returns a whole number; {@code least} is not negative. */
     long number(String field, long least, long most) {
         JsonNode value = required(field);
+        if (!isQuery && value.isTextual()) {
+            throw wrong(field, "a number without quotes, not a string");
+        }
+        if (value.isFloatingPointNumber()) {
+            throw wrong(field, "a whole number, without a decimal point or an exponent");
+        }
         long number = isQuery || value.isIntegralNumber() ? parse(value.asText()) : -1;
         if (number < least || number > most) {
             throw wrong(field, "a whole number from %d to %d".formatted(least, most));

@@ -18,6 +18,8 @@ import java.util.concurrent.Executor;
  * metrics.
  */
 final class NodeEndpoints {
+    static final String HEALTH = "/health";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ServerConfig config;
@@ -32,9 +34,18 @@ final class NodeEndpoints {
 
     List<Endpoint> all() {
         return List.of(
+                Endpoint.get(HEALTH, call -> health()),
                 Endpoint.get(
                         "/v1/cluster", call -> node.cluster().thenApplyAsync(this::cluster, loop)),
                 Endpoint.get("/v1/activity", this::activity, "after"));
+    }
+
+    /** Says no more than the status does, since pages of any site can read it. */
+    private CompletableFuture<ObjectNode> health() {
+        if (!node.leadership().isServing(config.nodeId())) {
+            throw new ApiError(ApiError.Code.NO_LEADER, "this node knows no leader: use another");
+        }
+        return CompletableFuture.completedFuture(Replies.object().put("healthy", true));
     }
 
     private ObjectNode cluster(Response.ClusterView view) {

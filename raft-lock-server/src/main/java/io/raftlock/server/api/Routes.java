@@ -11,6 +11,8 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.raftlock.server.tls.PeerCertificate;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -53,15 +55,20 @@ final class Routes {
 
     private CompletableFuture<FullHttpResponse> route(
             Channel from, FullHttpRequest request, CompletableFuture<Boolean> abandoned) {
-        if (from.pipeline().get(SslHandler.class) == null) {
-            guard.requireOwnHost(request.headers());
-        }
         QueryStringDecoder target =
                 new QueryStringDecoder(
                         request.uri(), StandardCharsets.ISO_8859_1, true, MAX_PARAMETERS, true);
         HttpMethod method =
                 request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         Endpoint endpoint = endpoints.get(target.rawPath());
+        if (endpoint != null && endpoint.path().equals(NodeEndpoints.HEALTH)) {
+            return method.equals(HttpMethod.GET)
+                    ? probe(endpoint, from, abandoned)
+                    : CompletableFuture.completedFuture(wrongMethod(method, HttpMethod.GET));
+        }
+        if (from.pipeline().get(SslHandler.class) == null) {
+            guard.requireOwnHost(request.headers());
+        }
         if (endpoint == null) {
             FullHttpResponse file =
                     files.find(target.rawPath()).orElseThrow(() -> notFound(target.rawPath()));
@@ -72,14 +79,27 @@ final class Routes {
         if (!method.equals(endpoint.method())) {
             return CompletableFuture.completedFuture(wrongMethod(method, endpoint.method()));
         }
-        HttpCaller caller =
-                HttpCaller.of(
-                        ((InetSocketAddress) from.remoteAddress()).getAddress().getHostAddress(),
-                        PeerCertificate.commonName(from).orElse(""),
-                        request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        HttpCaller caller = caller(from, request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        return serve(endpoint, new Call(caller, fields(endpoint, request, target), abandoned));
+    }
+
+    /** Ignores host, origin, credentials and query: load balancers choose their own. */
+    private static CompletableFuture<FullHttpResponse> probe(
+            Endpoint endpoint, Channel from, CompletableFuture<Boolean> abandoned) {
+        return serve(endpoint, new Call(caller(from, null), Fields.none(), abandoned));
+    }
+
+    private static CompletableFuture<FullHttpResponse> serve(Endpoint endpoint, Call call) {
         return endpoint.handler()
-                .serve(new Call(caller, fields(endpoint, request, target), abandoned))
+                .serve(call)
                 .thenApply(body -> Replies.json(HttpResponseStatus.OK, body));
+    }
+
+    private static HttpCaller caller(Channel from, @Nullable String authorization) {
+        return HttpCaller.of(
+                ((InetSocketAddress) from.remoteAddress()).getAddress().getHostAddress(),
+                PeerCertificate.commonName(from).orElse(""),
+                authorization);
     }
 
     private static Fields fields(
@@ -106,7 +126,10 @@ final class Routes {
                         new ApiError(
                                 ApiError.Code.WRONG_METHOD,
                                 "found %s, expected %s".formatted(found, expected)));
-        response.headers().set(HttpHeaderNames.ALLOW, expected.name());
+        response.headers()
+                .set(
+                        HttpHeaderNames.ALLOW,
+                        expected.equals(HttpMethod.GET) ? "GET, HEAD" : expected.name());
         return response;
     }
 }

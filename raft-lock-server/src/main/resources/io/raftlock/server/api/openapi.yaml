@@ -6,7 +6,8 @@ info:
     Distributed locks with fencing tokens. Any node serves any request.
 
     Status 504 and a broken connection leave the outcome unknown. Repeat the request unchanged, at any node.
-    Tokens are text, as they exceed what JavaScript's numbers hold. Later versions may add fields to answers.
+    Tokens are text, as they exceed what JavaScript's numbers hold. Later versions may add fields to answers,
+    and values to the lists under x-extensible-enum.
 servers:
   - url: /
 security:
@@ -237,6 +238,18 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Activity"}}}
         4XX: {$ref: "#/components/responses/Refused"}
         5XX: {$ref: "#/components/responses/Unsettled"}
+  /health:
+    get:
+      operationId: checkHealth
+      summary: Tell whether this node leads or knows the leader
+      description: For load balancers. Ignores credentials and the Host header. Without a leader the status is 503.
+      security: []
+      responses:
+        "200":
+          description: Done
+          content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}
+        4XX: {$ref: "#/components/responses/Refused"}
+        5XX: {$ref: "#/components/responses/Unsettled"}
 
 components:
   securitySchemes:
@@ -282,7 +295,7 @@ components:
     Mode: {type: string, enum: [mutex, read, write, semaphore], default: mutex}
     Text: {type: string, maxLength: 1024, description: "At most 1,024 bytes of UTF-8"}
     Cursor: {type: [string, "null"], description: "For the next page; null after the last. Any page can be empty"}
-    Done: {type: object}
+    Done: {type: object, additionalProperties: true}
     OpenSession:
       type: object
       additionalProperties: false
@@ -379,6 +392,7 @@ components:
     OpenedSession:
       type: object
       required: [session, id, ttlMillis]
+      additionalProperties: true
       properties:
         session: {$ref: "#/components/schemas/SessionKey"}
         id: {$ref: "#/components/schemas/SessionId"}
@@ -386,6 +400,7 @@ components:
     Grant:
       type: object
       required: [hold, name, token, leftMillis, recalled]
+      additionalProperties: true
       properties:
         hold: {$ref: "#/components/schemas/Hold"}
         name: {$ref: "#/components/schemas/Name"}
@@ -398,18 +413,21 @@ components:
     KeptAlive:
       type: object
       required: [held, lost]
+      additionalProperties: true
       properties:
         held: {type: array, items: {$ref: "#/components/schemas/Grant"}}
         lost: {type: array, items: {$ref: "#/components/schemas/Hold"}}
     Verdict:
       type: object
       required: [valid, status]
+      additionalProperties: true
       properties:
         valid: {type: boolean}
-        status: {type: string, enum: [current, stale, unknown]}
+        status: {type: string, x-extensible-enum: [current, stale, unknown], description: "So far: current, stale, unknown"}
     Client:
       type: object
       required: [name, host, pid]
+      additionalProperties: true
       properties:
         name: {type: string}
         host: {type: string}
@@ -417,6 +435,7 @@ components:
     Holder:
       type: object
       required: [session, client, metadata, permits, token, lastToken, cached, heldMillis, leftMillis]
+      additionalProperties: true
       properties:
         session: {type: [string, "null"], description: "Its id; null for a reservation"}
         client: {$ref: "#/components/schemas/Client"}
@@ -433,6 +452,7 @@ components:
     Waiter:
       type: object
       required: [session, client, metadata, permits]
+      additionalProperties: true
       properties:
         session: {$ref: "#/components/schemas/SessionId"}
         client: {$ref: "#/components/schemas/Client"}
@@ -441,10 +461,11 @@ components:
     Lock:
       type: object
       required: [name, state, kind, holders, holderCount, waiters, waiterCount]
+      additionalProperties: true
       properties:
         name: {$ref: "#/components/schemas/Name"}
-        state: {type: string, enum: [free, held, cached, reserved, awaited]}
-        kind: {type: [string, "null"], enum: [mutex, read-write, semaphore, latch, null]}
+        state: {type: string, x-extensible-enum: [free, held, cached, reserved, awaited], description: "So far: free, held, cached, reserved, awaited"}
+        kind: {type: [string, "null"], x-extensible-enum: [mutex, read-write, semaphore, latch, null], description: "So far: mutex, read-write, semaphore, latch, null"}
         limit: {type: integer, description: "Permits of a semaphore, or count of a latch. Not in lists"}
         holders: {type: array, items: {$ref: "#/components/schemas/Holder"}, description: "The oldest ones"}
         holderCount: {type: integer}
@@ -453,18 +474,21 @@ components:
     LockPage:
       type: object
       required: [locks, cursor]
+      additionalProperties: true
       properties:
         locks: {type: array, items: {$ref: "#/components/schemas/Lock"}}
         cursor: {$ref: "#/components/schemas/Cursor"}
     Graph:
       type: object
       required: [locks, complete]
+      additionalProperties: true
       properties:
         locks: {type: array, items: {$ref: "#/components/schemas/Lock"}}
         complete: {type: boolean, description: "False if more locks may have waiters"}
     Session:
       type: object
       required: [id, client, user, ttlMillis, silentMillis, holds, waits]
+      additionalProperties: true
       properties:
         id: {$ref: "#/components/schemas/SessionId"}
         client: {$ref: "#/components/schemas/Client"}
@@ -476,34 +500,39 @@ components:
     SessionPage:
       type: object
       required: [sessions, cursor]
+      additionalProperties: true
       properties:
         sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
         cursor: {$ref: "#/components/schemas/Cursor"}
     Right:
       type: object
       required: [right, prefix]
+      additionalProperties: true
       properties:
-        right: {type: string, enum: [inspect, acquire, free, administer]}
+        right: {type: string, x-extensible-enum: [inspect, acquire, free, administer], description: "So far: inspect, acquire, free, administer"}
         prefix: {type: string}
     Caller:
       type: object
       required: [name, rights]
+      additionalProperties: true
       properties:
         name: {type: string}
         rights: {type: array, items: {$ref: "#/components/schemas/Right"}}
     Member:
       type: object
       required: [id, raft, client, state]
+      additionalProperties: true
       properties:
         id: {type: string}
         raft: {type: string}
         client: {type: string}
-        state: {type: string, enum: [VOTER, AWAITED, JOINING, LEAVING]}
+        state: {type: string, x-extensible-enum: [VOTER, AWAITED, JOINING, LEAVING], description: "So far: VOTER, AWAITED, JOINING, LEAVING"}
         reachable: {type: boolean, description: "Whether it answers this node"}
     Cluster:
       type: object
       required:
         [name, clusterId, node, role, term, leader, members, hasAdminSecret, failureTolerance, configuredFailureTolerance, warnings]
+      additionalProperties: true
       properties:
         name: {type: string}
         node: {type: string, description: "Id of the node that answers"}
@@ -516,9 +545,16 @@ components:
         failureTolerance: {type: integer, description: "How many more voters may fail, as this node sees it"}
         configuredFailureTolerance: {type: integer, description: "The same when all members run and vote"}
         warnings: {type: array, items: {type: string}}
+    Health:
+      type: object
+      required: [healthy]
+      additionalProperties: true
+      properties:
+        healthy: {type: boolean}
     Activity:
       type: object
       required: [version, nowMillis, peers, samples]
+      additionalProperties: true
       properties:
         version: {type: string}
         nowMillis: {type: integer, format: int64, description: "The node's time of day"}
@@ -530,6 +566,7 @@ components:
     Sample:
       type: object
       required: [timeMillis, counts, perSecond, acquire, hold, commit, sync]
+      additionalProperties: true
       properties:
         timeMillis: {type: integer, format: int64}
         counts: {$ref: "#/components/schemas/Counts"}
@@ -541,6 +578,7 @@ components:
     Counts:
       type: object
       required: [sessions, holds, waiters]
+      additionalProperties: true
       properties:
         sessions: {type: integer}
         holds: {type: integer}
@@ -548,6 +586,7 @@ components:
     Rates:
       type: object
       required: [granted, queued, refused]
+      additionalProperties: true
       properties:
         granted: {type: number}
         queued: {type: number}
@@ -555,12 +594,14 @@ components:
     Latency:
       type: [object, "null"]
       required: [p50, p99]
+      additionalProperties: true
       properties:
         p50: {type: number, description: "Seconds"}
         p99: {type: number, description: "Seconds"}
     Error:
       type: object
       required: [code, message]
+      additionalProperties: true
       properties:
         code:
           type: string

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftlock.server.admin.AdminPages.Health;
+import io.raftlock.server.wire.HttpRules;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,8 @@ class AdminConnectionTest {
                                 public Health health() {
                                     return health;
                                 }
-                            }));
+                            },
+                            new HttpRules(0)));
 
     @Test
     void metricsAreShown() {
@@ -56,7 +58,8 @@ class AdminConnectionTest {
 
     @Test
     void nothingCanBeChangedHere() {
-        assertThat(ask(HttpMethod.POST, "/health")).isEqualTo("405 only GET is served here\n");
+        assertThat(ask(HttpMethod.POST, "/health"))
+                .isEqualTo("405 only GET and HEAD are served here\n");
     }
 
     private String get(String path) {

@@ -1,10 +1,12 @@
 package io.raftlock.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.Patience;
+import io.raftlock.server.wire.HttpRules;
 import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
@@ -130,6 +132,24 @@ class ApiPortTest {
         assertThat(served).isEqualTo(described);
     }
 
+    @Test
+    void generatedClientsAcceptNewFieldsAndValuesInAnswers() {
+        assertThat(Contract.closedAnswers()).isEmpty();
+    }
+
+    @Test
+    void theseTestsNoticeWhatIsNotDescribed() {
+        Contract.validate("Verdict", Http.json("valid", true, "status", "current"));
+
+        assertThatThrownBy(() -> Contract.validate("Done", Http.json("more", 1)))
+                .hasMessageContaining("more");
+        assertThatThrownBy(
+                        () ->
+                                Contract.validate(
+                                        "Verdict", Http.json("valid", true, "status", "new")))
+                .hasMessageContaining("status");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -140,6 +160,10 @@ class ApiPortTest {
         POST /v1/open-session | {"pid":1,"pid":2}               | 400 | each field once
         POST /v1/open-session | {"ttl":5}                       | 400 | expected only ttlMillis
         POST /v1/open-session | {"ttlMillis":1e4}               | 400 | whole number
+        POST /v1/open-session | {"ttlMillis":30000.0}           | 400 | decimal point
+        POST /v1/open-session | {"ttlMillis":"30000"}           | 400 | without quotes
+        POST /v1/open-session | ï»¿{}                           | 400 | byte order mark
+        POST /v1/open-session | ÿþ{}                            | 400 | UTF-16
         POST /v1/open-session | {"ttlMillis":600}               | 400 | INVALID_TTL
         POST /v1/open-session | {"pid":9223372036854775808}     | 400 | whole number
         POST /v1/open-session | {"client":"\\ud800"}            | 400 | surrogates
@@ -319,7 +343,8 @@ class ApiPortTest {
 
     @Test
     void aSilentConnectionIsClosed() {
-        EmbeddedChannel channel = new EmbeddedChannel(new ApiConnection(null, new Connections(1)));
+        EmbeddedChannel channel =
+                new EmbeddedChannel(new ApiConnection(null, new Connections(1), new HttpRules(0)));
         assertThat(channel.isOpen()).isTrue();
 
         channel.advanceTimeBy(ApiConnection.IDLE_SECONDS, TimeUnit.SECONDS);

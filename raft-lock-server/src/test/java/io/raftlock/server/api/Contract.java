@@ -13,15 +13,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Holds requests and answers against the OpenAPI file. */
 final class Contract {
-    static final JsonNode SPEC = read();
+    static final JsonNode SPEC = closed(read());
 
     private static final String SCHEMA = "/content/application~1json/schema";
     private static final SchemaRegistry SCHEMAS =
@@ -32,15 +36,41 @@ final class Contract {
 
     private static JsonNode read() {
         try (InputStream in = ApiListener.class.getResourceAsStream("openapi.yaml")) {
-            JsonNode spec = new YAMLMapper().readTree(in);
-            // Callers have to expect new fields, but the server must send none that is not
-            // described.
-            spec.at("/components/schemas")
-                    .forEach(each -> ((ObjectNode) each).put("additionalProperties", false));
-            return spec;
+            return new YAMLMapper().readTree(in);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    /** Callers have to expect new fields and values, but the server must describe all it sends. */
+    private static JsonNode closed(JsonNode spec) {
+        spec.at("/components/schemas")
+                .forEach(each -> ((ObjectNode) each).put("additionalProperties", false));
+        spec.findParents("x-extensible-enum")
+                .forEach(each -> ((ObjectNode) each).set("enum", each.get("x-extensible-enum")));
+        return spec;
+    }
+
+    /** Returns the schemas in answers that do not allow new fields, or new values. */
+    static List<String> closedAnswers() {
+        JsonNode published = read();
+        Deque<JsonNode> pending = new ArrayDeque<>(published.findValues("responses"));
+        Set<String> seen = new HashSet<>();
+        List<String> closed = new ArrayList<>();
+        while (!pending.isEmpty()) {
+            for (String reference : pending.remove().findValuesAsText("$ref")) {
+                if (seen.add(reference)) {
+                    JsonNode schema = published.requiredAt(reference.substring(1));
+                    pending.add(schema);
+                    boolean isObject = schema.path("type").toString().contains("object");
+                    if (schema.findValue("enum") != null
+                            || (isObject && !schema.path("additionalProperties").asBoolean())) {
+                        closed.add(reference);
+                    }
+                }
+            }
+        }
+        return closed;
     }
 
     /** Returns the names in the body or query of an operation. */
@@ -66,6 +96,10 @@ final class Contract {
         if (status == 200 && body != null) {
             validate(operation.requiredAt("/requestBody" + SCHEMA), body);
         }
+    }
+
+    static void validate(String schema, JsonNode value) {
+        validate(SPEC.at("/components/schemas").required(schema), value);
     }
 
     private static void validate(JsonNode schema, JsonNode value) {

@@ -189,7 +189,7 @@ class StrangersTest {
     void aRequestBeyondTheBoundIsRefusedBeforeItHasArrived(Port port) throws Exception {
         byte[] start =
                 port.isHttp()
-                        ? "POST / HTTP/1.1\r\nContent-Length: 100000000\r\n\r\n"
+                        ? "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000000\r\n\r\n"
                                 .getBytes(StandardCharsets.UTF_8)
                         : new byte[] {5, 0, 0, 0};
         try (RawCaller caller = admitted(port)) {
