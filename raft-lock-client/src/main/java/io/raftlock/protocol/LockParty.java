@@ -8,7 +8,8 @@ package io.raftlock.protocol;
  * @param client that opened the session
  * @param metadata of the acquire
  * @param permits held or wanted
- * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
+ * @param sinceMillis when the hold began, or the leader first heard of the wait, on the cluster
+ *     clock; 0 if it is unknown
  * @param untilMillis when the hold ends at the latest on the cluster clock; 0 for no limit
  * @param lastToken the highest token that the holder can have: above {@code token} if it caches the
  *     lock

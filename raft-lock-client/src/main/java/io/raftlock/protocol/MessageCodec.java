@@ -67,6 +67,8 @@ public final class MessageCodec {
             case FORCE_DELETE -> StoredCodec.write(out, (Request.ForceDelete) request);
             case FORCE_RELEASE_OF_SESSION ->
                     OperatorCodec.write(out, (Request.ForceReleaseOfSession) request);
+            case LIST_LOCKS_OF_SESSION ->
+                    OperatorCodec.write(out, (Request.ListLocksOfSession) request);
             case STATUS, MEMBERS, DESCRIBE_EXPOSURE, DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER -> {}
         }
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
@@ -228,6 +230,7 @@ public final class MessageCodec {
             case COUNT_DOWN_WITH_LIFETIME -> StoredCodec.readCountDown(in);
             case RESIZE_WITH_LIFETIME -> StoredCodec.readResize(in);
             case DELETE -> StoredCodec.readDelete(in);
+            case LIST_LOCKS_OF_SESSION -> OperatorCodec.readListLocksOfSession(in);
             case LIST_STORED -> StoredCodec.readListStored(in);
             case FORCE_DELETE -> StoredCodec.readForceDelete(in);
             case FORCE_RELEASE_OF_SESSION -> OperatorCodec.readForceReleaseOfSession(in);

@@ -48,8 +48,17 @@ final class OperatorCodec {
         LockCodec.writeName(out, request.name());
     }
 
+    static void write(ByteBuf out, Request.ListLocksOfSession request) {
+        writeText(out, request.secret());
+        out.writeLong(request.session().value());
+    }
+
     static Request.InspectLock readInspectLock(ByteBuf in) {
         return new Request.InspectLock(readText(in), FieldCodec.readName(in));
+    }
+
+    static Request.ListLocksOfSession readListLocksOfSession(ByteBuf in) {
+        return new Request.ListLocksOfSession(readText(in), new SessionId(in.readLong()));
     }
 
     static void write(ByteBuf out, Request.DescribeCaller request) {

@@ -577,6 +577,17 @@ public sealed interface Request {
         }
     }
 
+    /**
+     * Lists the locks that a session holds or waits for, as many as fit into a {@link
+     * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
+     */
+    record ListLocksOfSession(String secret, SessionId session) implements Inspection {
+        @Override
+        public Kind kind() {
+            return Kind.LIST_LOCKS_OF_SESSION;
+        }
+    }
+
     /** A question to the leader, which answers with what the caller may inspect. */
     sealed interface Inspection extends Request {
         /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty text. */
@@ -655,7 +666,8 @@ public sealed interface Request {
         LIST_STORED(40, 3),
         FORCE_DELETE(41, 3),
         FORCE_RELEASE_OF_SESSION(42, 3),
-        DESCRIBE_CLUSTER(43, 3);
+        DESCRIBE_CLUSTER(43, 3),
+        LIST_LOCKS_OF_SESSION(44, 3);
 
         private final int code;
         private final int version;
@@ -723,6 +735,7 @@ public sealed interface Request {
                 case 41 -> FORCE_DELETE;
                 case 42 -> FORCE_RELEASE_OF_SESSION;
                 case 43 -> DESCRIBE_CLUSTER;
+                case 44 -> LIST_LOCKS_OF_SESSION;
                 default -> throw new ProtocolException("unknown request kind " + code);
             };
         }

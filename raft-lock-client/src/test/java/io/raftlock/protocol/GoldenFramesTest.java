@@ -273,6 +273,7 @@ class GoldenFramesTest {
                 "request.resize_with_lifetime",
                 new Request.ResizeWithLifetime(session, 9, 8, name, 5, 60_000));
         request("request.delete", new Request.Delete(session, 9, 8, name, LockMode.Kind.LATCH));
+        request("request.list_locks_of_session", new Request.ListLocksOfSession("secret", session));
         request(
                 "request.list_stored",
                 new Request.ListStored("secret", "orders/", "orders/1", 100));
@@ -451,6 +452,7 @@ class GoldenFramesTest {
                         "request.resize_with_lifetime",
                         "request.delete",
                         "request.describe_cluster",
+                        "request.list_locks_of_session",
                         "request.list_stored",
                         "request.force_delete",
                         "request.force_release_of_session",

@@ -69,8 +69,8 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
         }
         TextTable table =
                 new TextTable(
-                        List.of("PLACE", "TOKEN", "HELD", "LEFT", "WHO", "METADATA"),
-                        List.of("TOKEN", "HELD", "LEFT"));
+                        List.of("PLACE", "TOKEN", "HELD", "LEFT", "WAITED", "WHO", "METADATA"),
+                        List.of("TOKEN", "HELD", "LEFT", "WAITED"));
         lock.holders().forEach(holder -> table.add(row("holds", holder)));
         for (int at = 0; at < lock.waiters().size(); at++) {
             table.add(row("waits " + (at + 1), lock.waiters().get(at)));
@@ -102,11 +102,14 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
                     case READ_WRITE -> party.permits() == 1 ? " (read)" : " (write)";
                     case SEMAPHORE -> " (permits: " + party.permits() + ")";
                 };
+        boolean isWaiter = party.token() == 0;
+        String age = LockText.heldFor(party, clockMillis);
         return List.of(
                 place + share,
-                party.token() == 0 ? LockText.NONE : Long.toString(party.token()),
-                LockText.heldFor(party, clockMillis),
+                isWaiter ? LockText.NONE : Long.toString(party.token()),
+                isWaiter ? LockText.NONE : age,
                 LockText.left(party, clockMillis),
+                isWaiter ? age : LockText.NONE,
                 LockText.party(party),
                 party.metadata().isEmpty() ? "" : PrintableText.quoted(party.metadata()));
     }

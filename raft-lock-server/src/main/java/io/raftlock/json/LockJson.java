@@ -53,7 +53,14 @@ public final class LockJson {
         lock.holders().forEach(holder -> holders.add(holder(holder, clockMillis)));
         json.put("holderCount", lock.holderCount());
         ArrayNode waiters = json.putArray("waiters");
-        lock.waiters().forEach(waiter -> waiters.add(party(waiter)));
+        lock.waiters()
+                .forEach(
+                        waiter ->
+                                waiters.add(
+                                        party(waiter)
+                                                .put(
+                                                        "waitedMillis",
+                                                        ageMillis(waiter, clockMillis))));
         return json.put("waiterCount", lock.waiterCount());
     }
 
@@ -98,14 +105,16 @@ public final class LockJson {
         return deadlineMillis == 0 ? null : Math.max(0, deadlineMillis - clockMillis);
     }
 
+    private static @Nullable Long ageMillis(LockParty party, long clockMillis) {
+        return party.sinceMillis() == 0 ? null : Math.max(0, clockMillis - party.sinceMillis());
+    }
+
     private static ObjectNode holder(LockParty holder, long clockMillis) {
-        Long heldMillis =
-                holder.sinceMillis() == 0 ? null : Math.max(0, clockMillis - holder.sinceMillis());
         return party(holder)
                 .put("token", Long.toString(holder.token()))
                 .put("lastToken", Long.toString(holder.lastToken()))
                 .put("cached", holder.isCached())
-                .put("heldMillis", heldMillis)
+                .put("heldMillis", ageMillis(holder, clockMillis))
                 .put("leftMillis", leftMillis(holder.untilMillis(), clockMillis));
     }
 

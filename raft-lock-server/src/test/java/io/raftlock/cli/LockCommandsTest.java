@@ -107,7 +107,7 @@ class LockCommandsTest {
                 .containsSubsequence(
                         "holds", "" + held.token().value(), "1h", "billing", "invoice 7");
         assertThat(lines.get(3)).contains("waits 1", "stock\\u{1b}[2J");
-        assertThat(lines.get(4)).contains("waits 2", "billing");
+        assertThat(lines.get(4)).containsPattern("waits 2 +- +- +- +[0-9][0-9.ms]+ +\"billing");
         assertThat(run(0, "holder one --json").json().at("/holders/0/token").textValue())
                 .isEqualTo("" + held.token().value());
         assertThat(run(0, "lock unused --json").json().get("state").asText()).isEqualTo("free");

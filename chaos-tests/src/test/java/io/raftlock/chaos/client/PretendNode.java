@@ -87,6 +87,7 @@ final class PretendNode implements AutoCloseable {
                     RESIZE_WITH_LIFETIME,
                     DELETE,
                     LIST_STORED,
+                    LIST_LOCKS_OF_SESSION,
                     FORCE_DELETE,
                     FORCE_RELEASE_OF_SESSION ->
                     new Response.Refused(ErrorCode.MALFORMED, "not asked for");

@@ -41,6 +41,7 @@ final class OperatorEndpoints {
                 Endpoint.get("/v1/lock", this::lock, "name"),
                 Endpoint.get("/v1/locks", this::locks, "prefix", "cursor", "limit"),
                 Endpoint.get("/v1/sessions", this::sessions, "cursor", "limit"),
+                Endpoint.get("/v1/session-locks", this::sessionLocks, "id"),
                 Endpoint.get("/v1/graph", this::graph, "prefix"),
                 Endpoint.get("/v1/caller", this::caller),
                 Endpoint.post(
@@ -105,6 +106,12 @@ final class OperatorEndpoints {
         String cursor = call.fields().text("cursor", "");
         return ask(call, secret -> new Request.ListSessions(secret, cursor, limit(call)))
                 .thenApply(page -> SessionJson.page((Response.Sessions) page));
+    }
+
+    private CompletableFuture<ObjectNode> sessionLocks(Call call) {
+        SessionId id = sessionId(call, "id");
+        return ask(call, secret -> new Request.ListLocksOfSession(secret, id))
+                .thenApply(locks -> LockJson.graph((Response.Waits) locks));
     }
 
     private static int limit(Call call) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Locks and sessions as people are shown them. Each call looks at a bounded number, since no entry
@@ -29,11 +30,30 @@ public final class Inventory {
     private final Sessions sessions;
     private final Locks locks;
     private final Access access;
+    private final ToLongFunction<Claim> waitingSinceMillis;
 
     Inventory(Sessions sessions, Locks locks, Access access) {
+        this(sessions, locks, access, wait -> 0);
+    }
+
+    private Inventory(
+            Sessions sessions,
+            Locks locks,
+            Access access,
+            ToLongFunction<Claim> waitingSinceMillis) {
         this.sessions = sessions;
         this.locks = locks;
         this.access = access;
+        this.waitingSinceMillis = waitingSinceMillis;
+    }
+
+    /**
+     * Returns an inventory whose waiters say since when they wait, which the state does not know.
+     *
+     * @param sinceMillis returns a time on the cluster clock, or 0 if it is unknown
+     */
+    public Inventory withWaitTimes(ToLongFunction<Claim> sinceMillis) {
+        return new Inventory(sessions, locks, access, sinceMillis);
     }
 
     /** See {@link LockChunks#copyAfter}. */
@@ -83,6 +103,42 @@ public final class Inventory {
                 && awaited.size() <= MAX_VISITED;
     }
 
+    /**
+     * Offers a lock for each wait and hold of a session, with that party alone, until the page
+     * takes no more.
+     *
+     * @return whether these were all
+     */
+    public boolean locksOf(
+            SessionId id, Predicate<LockName> isWanted, Predicate<LockSummary> page) {
+        Session session = sessions.find(id);
+        if (session == null) {
+            return true;
+        }
+        int visited = 0;
+        for (Claim claim : session.claims(MAX_VISITED + 1)) {
+            for (LockName name : claim.names()) {
+                visited++;
+                if (visited > MAX_VISITED
+                        || (isWanted.test(name) && !page.test(withOnly(claim, locks.get(name))))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private LockSummary withOnly(Claim claim, Lock lock) {
+        Grant hold = lock.grantOf(claim);
+        return new LockSummary(
+                lock.name(),
+                lock.kind(),
+                hold == null ? List.of() : List.of(party(hold)),
+                lock.holdCount(),
+                hold == null ? List.of(waiter(claim)) : List.of(),
+                lock.waiterCount());
+    }
+
     /** Returns a lock with its first holders and waiters, or empty if it is not in use. */
     public Optional<LockSummary> lock(LockName name, int parties) {
         return Optional.ofNullable(locks.find(name)).map(lock -> summary(lock, parties));
@@ -130,10 +186,14 @@ public final class Inventory {
         }
         List<LockParty> waiting = new ArrayList<>();
         for (Claim waiter : lock.waiting(parties)) {
-            waiting.add(party(new Grant(waiter, 0, 0)));
+            waiting.add(waiter(waiter));
         }
         return new LockSummary(
                 lock.name(), lock.kind(), holding, lock.holdCount(), waiting, lock.waiterCount());
+    }
+
+    private LockParty waiter(Claim wait) {
+        return party(new Grant(wait, 0, waitingSinceMillis.applyAsLong(wait), 0));
     }
 
     private LockParty party(Grant hold) {

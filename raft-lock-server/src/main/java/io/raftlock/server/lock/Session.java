@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** An open session of a client. Whatever it holds or waits for ends with it. */
 final class Session {
@@ -205,6 +206,11 @@ final class Session {
     /** Returns a copy, in the order of the requests. */
     List<Claim> waits() {
         return List.copyOf(waits);
+    }
+
+    /** Returns the first claims: waits before holds, each in the order of the requests. */
+    List<Claim> claims(int most) {
+        return Stream.concat(waits.stream(), holds.stream()).limit(most).toList();
     }
 
     /** Returns a view of the waits with a number above the first, up to the last. */

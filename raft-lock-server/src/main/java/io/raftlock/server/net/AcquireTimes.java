@@ -1,17 +1,22 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
-/** Measures the time from the arrival of an acquire to its grant. Owned by the apply thread. */
+/**
+ * Measures the time from the arrival of an acquire to its grant. Written by the apply thread; any
+ * thread may ask when a wait began.
+ */
 final class AcquireTimes {
     /** When the acquires arrived that wait, by their numbers. */
-    private final Map<SessionId, Map<Long, Long>> arrivals = new HashMap<>();
+    private final Map<SessionId, Map<Long, Long>> arrivals = new ConcurrentHashMap<>();
 
     private LongConsumer grantedAfterNanos = nanos -> {};
 
@@ -23,7 +28,7 @@ final class AcquireTimes {
         if (outcome instanceof Outcome.Granted) {
             grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
         } else if (outcome instanceof Outcome.Queued) {
-            arrivals.computeIfAbsent(acquire.session(), session -> new HashMap<>())
+            arrivals.computeIfAbsent(acquire.session(), session -> new ConcurrentHashMap<>())
                     .putIfAbsent(acquire.number(), arrivalNanos);
         }
     }
@@ -34,6 +39,21 @@ final class AcquireTimes {
         if (arrivalNanos != null && isGranted) {
             grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
         }
+    }
+
+    /**
+     * Returns when this leader first heard of a wait, or 0 if it has not.
+     *
+     * @param clockMillis the cluster clock now
+     */
+    long waitingSinceMillis(Claim wait, long clockMillis) {
+        Long arrivalNanos = arrivals.getOrDefault(wait.session(), Map.of()).get(wait.number());
+        return arrivalNanos == null
+                ? 0
+                : Math.max(
+                        1,
+                        clockMillis
+                                - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - arrivalNanos));
     }
 
     void sessionEnded(SessionId session) {

@@ -8,6 +8,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSummary;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Inventory;
 import io.raftlock.server.lock.LockScan;
 import io.raftlock.server.lock.User;
@@ -18,13 +19,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Lists of what one user may see.
  *
+ * @param waitingSinceMillis as of {@link Inventory#withWaitTimes}
  * @param readNanos is told how long each read of the state took
  */
-record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer readNanos) {
+record Listing(
+        ReplicatedLog log,
+        User user,
+        long clockMillis,
+        ToLongFunction<Claim> waitingSinceMillis,
+        LongConsumer readNanos) {
     /**
      * Holders, and waiters, of each lock in the wait graph. With the longest texts, one lock fits
      * into an answer.
@@ -52,6 +60,12 @@ record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer read
         Predicate<LockName> isWanted = visible(request.prefix());
         Predicate<LockSummary> add = page::add;
         boolean isComplete = read(inventory -> inventory.awaited(isWanted, MAX_PARTIES, add));
+        return new Response.Waits(clockMillis, page.items(), isComplete);
+    }
+
+    Response locksOfSession(SessionId session) {
+        Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
+        boolean isComplete = read(inventory -> inventory.locksOf(session, visible(""), page::add));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
@@ -98,7 +112,7 @@ record Listing(ReplicatedLog log, User user, long clockMillis, LongConsumer read
         return log.read(
                 state -> {
                     long startNanos = System.nanoTime();
-                    T read = reader.apply(state.inventory());
+                    T read = reader.apply(state.inventory().withWaitTimes(waitingSinceMillis));
                     readNanos.accept(System.nanoTime() - startNanos);
                     return read;
                 });

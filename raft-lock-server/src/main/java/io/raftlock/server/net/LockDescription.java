@@ -2,8 +2,11 @@ package io.raftlock.server.net;
 
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Inventory;
 import io.raftlock.server.lock.LockStateMachine;
+
+import java.util.function.ToLongFunction;
 
 /** Who holds a lock and who waits for it, as clients are told. */
 final class LockDescription {
@@ -35,9 +38,10 @@ final class LockDescription {
      * Returns all holds and waits.
      *
      * @param clockMillis the cluster clock
+     * @param waitingSinceMillis as of {@link Inventory#withWaitTimes}
      */
-    Response details(LockName name, long clockMillis) {
-        Inventory inventory = state.inventory();
+    Response details(LockName name, long clockMillis, ToLongFunction<Claim> waitingSinceMillis) {
+        Inventory inventory = state.inventory().withWaitTimes(waitingSinceMillis);
         return inventory
                 .lock(name, MAX_PARTIES)
                 .<Response>map(

@@ -67,7 +67,9 @@ public final class RequestRouter {
                 new AdministrativeRequests(
                         administration, permissions, log, format, quotas, answers);
         locks = new LockRequests(log, format, permissions, quotas, memory, sessions, answers);
-        inspections = new Inspections(log, clock, sessions, permissions, administration, answers);
+        inspections =
+                new Inspections(
+                        log, clock, sessions, permissions, administration, answers, locks.times());
     }
 
     Inspections inspections() {
@@ -190,6 +192,7 @@ public final class RequestRouter {
                     LIST_LOCKS,
                     LIST_SESSIONS,
                     LIST_STORED,
+                    LIST_LOCKS_OF_SESSION,
                     DESCRIBE_WAITS,
                     DESCRIBE_CALLER -> {
                 if (leads(from, callId)) {

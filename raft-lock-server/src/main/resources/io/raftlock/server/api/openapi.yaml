@@ -164,6 +164,19 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/SessionPage"}}}
         4XX: {$ref: "#/components/responses/Refused"}
         5XX: {$ref: "#/components/responses/Unsettled"}
+  /v1/session-locks:
+    get:
+      operationId: listLocksOfSession
+      summary: List the locks that a session waits for or holds
+      description: Each entry names one wait or one hold of that session. A session that has ended has none.
+      parameters:
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done
+          content: {application/json: {schema: {$ref: "#/components/schemas/SessionLocks"}}}
+        4XX: {$ref: "#/components/responses/Refused"}
+        5XX: {$ref: "#/components/responses/Unsettled"}
   /v1/graph:
     get:
       operationId: describeWaits
@@ -260,6 +273,7 @@ components:
   parameters:
     name: {name: name, in: query, required: true, schema: {$ref: "#/components/schemas/Name"}}
     token: {name: token, in: query, required: true, schema: {$ref: "#/components/schemas/Token"}}
+    id: {name: id, in: query, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
     prefix: {name: prefix, in: query, schema: {type: string, maxLength: 512}}
     cursor: {name: cursor, in: query, description: From the page before, schema: {type: string}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -458,6 +472,10 @@ components:
         client: {$ref: "#/components/schemas/Client"}
         metadata: {type: string}
         permits: {type: integer}
+        waitedMillis:
+          type: [integer, "null"]
+          format: int64
+          description: "Since the present leader first heard of the wait; null if it has not"
     Lock:
       type: object
       required: [name, state, kind, holders, holderCount, waiters, waiterCount]
@@ -497,6 +515,13 @@ components:
         silentMillis: {type: [integer, "null"], description: "Since the leader last heard it; null if it has not yet"}
         holds: {type: integer}
         waits: {type: integer}
+    SessionLocks:
+      type: object
+      required: [locks, complete]
+      additionalProperties: true
+      properties:
+        locks: {type: array, items: {$ref: "#/components/schemas/Lock"}}
+        complete: {type: boolean, description: "False if the session has more than fit into an answer"}
     SessionPage:
       type: object
       required: [sessions, cursor]

@@ -1,7 +1,7 @@
 // Shows the page that the address names, and keeps it up to date.
 //
 // A page has title(parameters), load(parameters) and render(loaded, parameters, caller). It may have
-// frame(content, node), for what it can show without a leader.
+// frame(content, node), for what it can show without a leader, and alerts(loaded), for the top of the page.
 
 import { get, isSignedIn, query, signOut } from './api.js';
 import { act, askToSignIn, signInButton } from './dialogs.js';
@@ -12,11 +12,16 @@ import { lock, locks } from './locks.js';
 import { allClear, overview, trouble } from './overview.js';
 import { banner, card, empty, pager } from './parts.js';
 import { moveCursor } from './plot.js';
+import { session } from './session.js';
 import { sessions } from './sessions.js';
 
 const REFRESH_MILLIS = 2_000;
 const HISTORY_MILLIS = 15 * 60_000;
-const PAGES = new Map(Object.entries({ locks, lock, sessions, graph }));
+const PAGES = new Map(Object.entries({ locks, lock, sessions, session, graph }));
+const SECTIONS = new Map([
+    [lock, 'locks'],
+    [session, 'sessions'],
+]);
 
 let route;
 let isPaused = false;
@@ -80,7 +85,7 @@ function render() {
     show(byId('title'), title);
     show(byId('account'), isSignedIn() ? 'Sign out' : 'Sign in');
     show(byId('pause'), isPaused ? 'Resume' : 'Pause');
-    show(byId('health'), health(), staleness());
+    show(byId('health'), content.value && page.alerts?.(content.value.loaded), health(), staleness());
     show(byId('view'), view());
     show(byId('footer'), node.value && footer(node.value));
     byId('view').classList.toggle('stale', Boolean(node.failure || (content.failure && content.value)));
@@ -126,7 +131,7 @@ function openPage() {
     const [, name = '', search] = /^#\/([a-z]*)(.*)$/.exec(location.hash) ?? [];
     route = { name, page: PAGES.get(name) ?? overview, parameters: Object.fromEntries(new URLSearchParams(search)) };
     for (const link of document.querySelectorAll('nav a')) {
-        link.setAttribute('aria-current', link.hash === `#/${route.page === lock ? 'locks' : name}` && 'page');
+        link.setAttribute('aria-current', link.hash === `#/${SECTIONS.get(route.page) ?? name}` && 'page');
     }
     byId('search').hidden = !route.page.hasSearch;
     byId('prefix').value = route.parameters.prefix ?? '';
@@ -140,6 +145,8 @@ window.addEventListener('hashchange', () => {
     openPage();
     if (!byId('search').contains(document.activeElement)) byId('title').focus();
 });
+
+window.addEventListener('resize', render);
 
 document.addEventListener('visibilitychange', () => {
     if (!document.hidden && !isPaused) refresh();

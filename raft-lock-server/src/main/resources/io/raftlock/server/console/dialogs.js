@@ -101,7 +101,7 @@ function button(text, action, subject, attributes) {
     return html('button', { 'data-action': action, 'data-subject': JSON.stringify(subject), ...attributes }, text);
 }
 
-const described = (client) => printable(`${client.name} (${process(client)})`);
+const described = (client) => `${client.name} (${process(client)})`;
 
 /** Holds of a lock with several holders can share a token, so their sessions are named too. */
 export function releaseButton(name, { token, session, client }, isShared) {
@@ -110,13 +110,14 @@ export function releaseButton(name, { token, session, client }, isShared) {
         'Release…',
         'release',
         { name, token, sessionId: isShared ? session : undefined, who },
-        { class: 'bad', 'aria-label': `Release the hold of ${who}` },
+        { class: 'bad', 'aria-label': `Release the hold of ${printable(who)}` },
     );
 }
 
 export function endSessionButton({ id, client }) {
     const who = described(client);
-    return button('End…', 'endSession', { id, who }, { class: 'bad', 'aria-label': `End the session of ${who}` });
+    const label = `End the session of ${printable(who)}`;
+    return button('End…', 'endSession', { id, who }, { class: 'bad', 'aria-label': label });
 }
 
 export const signInButton = () => button('Sign in', 'askToSignIn', {}, { class: 'solid info' });

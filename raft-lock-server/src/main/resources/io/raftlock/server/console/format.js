@@ -33,9 +33,16 @@ export function duration(millis) {
     return hours < 24 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
-/** Spells out invisible characters, with which one name could pass for another. */
+/** Characters without a shape, and all white space but single spaces between words. */
+const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]|^ | $| (?= )|(?<= ) /gu;
+
+const spelt = (character) => `\\u{${character.codePointAt(0).toString(16)}}`;
+
+/** Spells out the characters with which one name could pass for another. Apply it only once. */
 export function printable(text) {
-    return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (each) => `\\u{${each.codePointAt(0).toString(16)}}`);
+    const visible = text.replace(/\\(?=u\{)/g, spelt).replace(INVISIBLE, spelt);
+    // A letter with a combining accent looks like the accented letter.
+    return text === text.normalize() ? visible : visible.replace(/\p{M}/gu, spelt);
 }
 
 /** Cuts out the middle, since names often differ at their end. */

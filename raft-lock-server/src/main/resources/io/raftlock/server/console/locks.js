@@ -17,6 +17,7 @@ import {
     optionalDuration,
     pager,
     party,
+    sessionIdLink,
     table,
     tiles,
 } from './parts.js';
@@ -78,7 +79,7 @@ export const lock = {
 function partyColumns(kind) {
     return [
         column('Client', party),
-        column('Session', ({ session }) => html('code', {}, session ?? NONE)),
+        column('Session', ({ session }) => (session ? sessionIdLink(session) : NONE)),
         column('Metadata', ({ metadata }) => foreign(metadata || NONE)),
         kind === 'read-write' && column('Mode', ({ permits }) => (permits === 1 ? 'read' : 'write')),
         kind === 'semaphore' && numberColumn('Permits', ({ permits }) => count(permits)),
@@ -106,7 +107,11 @@ function holders({ name, kind, holders: shown, holderCount }, mayFree) {
 
 function queue({ kind, waiters, waiterCount }) {
     if (waiterCount === 0) return empty('Nobody waits.');
-    const columns = [column('Place', (waiter, at) => count(at + 1)), ...partyColumns(kind)];
+    const columns = [
+        column('Place', (waiter, at) => count(at + 1)),
+        ...partyColumns(kind),
+        numberColumn('Waited', ({ waitedMillis }) => optionalDuration(waitedMillis)),
+    ];
     return [table('Queue', waiters, ({ session }) => session, columns), rest(waiters, waiterCount)];
 }
 

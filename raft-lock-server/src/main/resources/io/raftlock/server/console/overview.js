@@ -1,8 +1,9 @@
 // The first page: is the cluster well, and where do callers wait?
 
 import { get } from './api.js';
+import { deadlocks } from './cycles.js';
 import { html } from './dom.js';
-import { NONE, capital, count, latency, rounded } from './format.js';
+import { NONE, capital, count, latency, rounded, sentence } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
 import { badge, banner, card, column, empty, note, table, tiles } from './parts.js';
 import { plot } from './plot.js';
@@ -16,6 +17,7 @@ export const overview = {
         locks.length === 0
             ? empty('No lock with waiters was found.')
             : table('Longest queues', locks.slice(0, QUEUES_SHOWN), (lock) => lock.name, LOCK_COLUMNS),
+    alerts: deadlocks,
     frame,
 };
 
@@ -25,6 +27,7 @@ function frame(queues, { cluster, peers, samples }) {
     return [
         tiles({
             Leader: cluster.leader ?? 'None',
+            'Failure tolerance': `${cluster.failureTolerance} of ${cluster.configuredFailureTolerance}`,
             Term: count(cluster.term),
             Sessions: last ? count(last.counts.sessions) : NONE,
             'Locks held': last ? count(last.counts.holds) : NONE,
@@ -40,40 +43,46 @@ function frame(queues, { cluster, peers, samples }) {
     ];
 }
 
-/** Returns what is wrong with the cluster, or null. */
+/** Only the leader has peers: they tell whether replication works. An awaited member need not run yet. */
+const isDown = ({ id, state, reachable }, peers) => state !== 'AWAITED' && (reachable === false || peers[id] === false);
+
+/** Returns banners for what is wrong with the cluster, or null. */
 export function trouble({ cluster, peers }) {
-    if (!cluster.leader) {
-        return banner(
-            'bad',
-            `${cluster.node} knows no leader.`,
-            'An election is under way, a majority is down, or this node is cut off.',
-        );
-    }
-    const silent = Object.keys(peers).filter((id) => !peers[id]);
-    if (silent.length === 0) return null;
-    const spare = Math.floor(Object.keys(peers).length / 2) - silent.length;
-    const outlook = spare > 0 ? 'Locks are still granted.' : 'One more failure stops the cluster.';
-    return banner('warn', `The leader does not reach ${silent.join(', ')}.`, outlook);
+    const down = cluster.members.filter((member) => isDown(member, peers)).map(({ id }) => id);
+    const banners = [
+        !cluster.leader &&
+            banner(
+                'bad',
+                `${cluster.node} knows no leader.`,
+                'An election is under way, a majority is down, or this node is cut off.',
+            ),
+        down.length > 0 && banner('warn', `${cluster.node} does not reach ${down.join(', ')}.`, outlook(cluster)),
+        ...cluster.warnings.map((warning) => banner('warn', 'Warning.', sentence(warning))),
+    ].filter(Boolean);
+    return banners.length > 0 ? banners : null;
 }
 
-/** Says no more than this node knows. */
-export function allClear({ cluster, peers }) {
-    if (cluster.leader !== cluster.node) {
-        return banner(
-            'info',
-            `${cluster.node} follows ${cluster.leader}.`,
-            `The console of ${cluster.leader} also shows latencies, and which members answer.`,
-        );
-    }
-    return banner('good', `${cluster.leader} leads.`, Object.keys(peers).length > 0 && 'All voters answer.');
+function outlook({ leader, failureTolerance }) {
+    if (!leader) return null;
+    return failureTolerance > 0 ? 'Locks are still granted.' : 'One more failure may stop the cluster.';
+}
+
+export function allClear({ cluster }) {
+    const voters = cluster.members.length > 1 && 'All voters answer.';
+    if (cluster.leader === cluster.node) return banner('good', `${cluster.leader} leads.`, voters);
+    return banner('good', `${cluster.node} follows ${cluster.leader}.`, [
+        voters,
+        ` The console of ${cluster.leader} also shows latencies.`,
+    ]);
 }
 
 function members(cluster, peers) {
-    const role = ({ id, state }) => {
+    const role = (member) => {
+        const { id, state } = member;
+        if (isDown(member, peers)) return badge('bad', 'Unreachable');
         if (id === cluster.leader) return badge('info', 'Leader');
-        if (peers[id] === false) return badge('bad', 'Unreachable');
         if (state !== 'VOTER') return badge('warn', capital(state.toLowerCase()));
-        return peers[id] ? badge('good', 'Follower') : badge('', 'Voter');
+        return cluster.leader ? badge('good', 'Follower') : badge('', 'Voter');
     };
     return table('Members', cluster.members, ({ id }) => id, [
         column('Node', ({ id }) => [html('b', {}, id), id === cluster.node && note('this node')]),

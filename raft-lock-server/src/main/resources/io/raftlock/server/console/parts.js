@@ -21,6 +21,14 @@ export const lockAddress = (name) => `#/lock${query({ name })}`;
 
 export const lockLink = ({ name }) => html('a', { href: lockAddress(name) }, foreign(name));
 
+export const sessionAddress = (id) => `#/session${query({ id })}`;
+
+export const sessionIdLink = (id) => html('a', { href: sessionAddress(id) }, html('code', {}, id));
+
+/** Links to the session of a holder or waiter by the name of its client. */
+export const sessionLink = ({ session, client: { name } }) =>
+    html('a', { href: sessionAddress(session) }, foreign(name || session));
+
 export const process = ({ host, pid }) => (pid ? `${host}, pid ${pid}` : host);
 
 export const client = (who) => [foreign(who.name), note(foreign(process(who)))];

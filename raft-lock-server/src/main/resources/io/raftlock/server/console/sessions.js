@@ -2,9 +2,8 @@
 
 import { list, may } from './api.js';
 import { endSessionButton } from './dialogs.js';
-import { html } from './dom.js';
 import { count, duration, latency } from './format.js';
-import { badge, card, client, column, empty, foreign, numberColumn, pager, table } from './parts.js';
+import { badge, card, client, column, empty, foreign, numberColumn, pager, sessionIdLink, table } from './parts.js';
 
 export const sessions = {
     title: () => 'Sessions',
@@ -12,7 +11,7 @@ export const sessions = {
     render(page, parameters, caller) {
         const columns = [
             column('Client', (session) => client(session.client)),
-            column('Session', ({ id }) => html('code', {}, id)),
+            column('Session', ({ id }) => sessionIdLink(id)),
             column('User', ({ user }) => foreign(user)),
             numberColumn('Holds', ({ holds }) => count(holds)),
             numberColumn('Waits', ({ waits }) => count(waits)),

@@ -117,6 +117,9 @@ class HttpApiTest {
         other.acquire(second, 2 * RequestNumber.WINDOW, "elsewhere").ok();
         assertThat(other.get("graph", "prefix", "awaited").text("/locks/0/waiters/0/client/name"))
                 .isEqualTo("http");
+        String id = other.get("lock", "name", "awaited").text("/waiters/0/session");
+        assertThat(other.get("session-locks", "id", id).text("/locks/0/waiters/0/waitedMillis"))
+                .containsOnlyDigits();
 
         leader.release(first, 2, held).ok();
         assertThat(token(waiting.join())).isGreaterThan(token(held));

@@ -160,10 +160,10 @@ class HttpRulesTest {
     @Test
     void aNodeWithoutALeaderIsNotHealthy(@TempDir Path folder) throws Exception {
         try (ApiCluster pair = new ApiCluster(folder, 2, "")) {
-            int follower = pair.follower(0);
-            InetSocketAddress port = pair.config(follower).apiAddress().orElseThrow().resolve();
+            int leader = pair.leader();
+            InetSocketAddress port = pair.config(1 - leader).apiAddress().orElseThrow().resolve();
             awaitHealth(port, "HTTP/1.1 200");
-            pair.abort(pair.leader());
+            pair.abort(leader);
             awaitHealth(port, "NO_LEADER");
         }
     }

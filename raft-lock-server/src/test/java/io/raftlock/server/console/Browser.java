@@ -217,6 +217,17 @@ final class Browser implements AutoCloseable {
                 """);
     }
 
+    /** Whether the wait graph is neither scaled down nor cut off. */
+    boolean isDrawingAtFullSize() {
+        return (Boolean)
+                driver.executeScript(
+                        """
+                        const drawing = document.querySelector('.drawing > svg');
+                        const { x, width } = drawing.getBBox();
+                        return drawing.clientWidth === drawing.viewBox.baseVal.width && x + width <= drawing.clientWidth;
+                        """);
+    }
+
     long contentWidth() {
         return (Long) driver.executeScript("return document.documentElement.scrollWidth");
     }

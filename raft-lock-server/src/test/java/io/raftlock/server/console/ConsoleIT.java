@@ -11,6 +11,7 @@ import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
+import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -141,8 +143,98 @@ class ConsoleIT {
         assertThat(browser.texts(".drawing text:first-child"))
                 .containsExactly("export", "ledger", "billing", "orders", "shipping");
         assertThat(browser.texts(".drawing .bad")).isEmpty();
+        assertThat(browser.texts("#health .bad")).isEmpty();
         queue(export, "orders");
         browser.await(".drawing .bad", "closes a cycle");
+        String cycle =
+                "billing waits for ledger, held by export, which waits for orders, held by billing.";
+        browser.await("#health", "Possible deadlock", "waits for");
+        browser.go("", "orders");
+        assertThat(browser.texts("#health .bad"))
+                .singleElement()
+                .isIn(
+                        "Possible deadlock. " + cycle,
+                        "Possible deadlock. export waits for orders, held by billing, which waits for ledger, held by export.");
+    }
+
+    @Test
+    void aGraphOfAHundredPartiesFitsItsFrameAtFullSize() throws IOException {
+        List<RaftLockClient> ring =
+                IntStream.range(0, 10).mapToObj(each -> cluster.client("job-" + each)).toList();
+        for (int at = 0; at < ring.size(); at++) {
+            ring.get(at).lock("ring/" + at).acquire();
+            ring.get(at).lock("side/" + at).acquire();
+        }
+        for (int at = 0; at < ring.size(); at++) {
+            queue(ring.get(at), "ring/" + (at + 1) % ring.size());
+            for (int count = 0; count < 7; count++) {
+                queue(ring.get(at), "side/" + at);
+            }
+        }
+        browser.go("graph", "continued below");
+        browser.await("#health", "Possible deadlock", "the cycle has 10 sessions");
+        for (int width : List.of(PHONE, 800, DESK)) {
+            browser.resize(width, 900);
+            Await.until("the drawing fits", Patience.LONG, browser::isDrawingAtFullSize);
+            assertThat(browser.contentWidth()).isEqualTo(width);
+            assertThat(browser.texts(".drawing text:first-child"))
+                    .contains("ring/0", "ring/9", "side/0", "side/9", "job-0", "job-9");
+        }
+        checkLooks();
+    }
+
+    @Test
+    void aSessionLinksToAllItsLocksAndWaitersShowTheirTime() {
+        RaftLockClient first = cluster.client("first");
+        first.readWriteLock("prices").readLock().acquire();
+        first.lock("ledger").acquire();
+        RaftLockClient second = cluster.client("second");
+        second.readWriteLock("prices").readLock().acquire();
+        queue(second, "ledger");
+
+        browser.go("lock?name=ledger", "Queue", "second");
+        Await.until(
+                "a second has passed",
+                Patience.LONG,
+                () -> browser.texts("[data-label=Waited]").get(0).matches("[1-9].* s"));
+        browser.click("[aria-label=Queue] a");
+        browser.await("#view", "second", "Holds", "prices", "Waits", "ledger");
+        assertThat(browser.texts("td a")).containsExactly("prices", "ledger");
+        String id = browser.texts("h1").get(0).replace("Session ", "");
+
+        browser.go("sessions", "second");
+        browser.click("tr[data-key='" + id + "'] a");
+        browser.await("[aria-label=Waits]", "ledger");
+        browser.go("session?id=ffffffff", "has ended");
+    }
+
+    @Test
+    void namesThatDifferInvisiblyLookDifferent() {
+        Map<String, String> shown =
+                Map.of(
+                        "a b",
+                        "a b",
+                        "a b ",
+                        "a b\\u{20}",
+                        " a b",
+                        "\\u{20}a b",
+                        "a  b",
+                        "a\\u{20}\\u{20}b",
+                        "a\u00a0b",
+                        "a\\u{a0}b",
+                        "a b\u3164",
+                        "a b\\u{3164}",
+                        "a b\\u{20}",
+                        "a b\\u{5c}u{20}",
+                        "é",
+                        "é",
+                        "e" + Character.toString(0x301),
+                        "e\\u{301}");
+        RaftLockClient client = cluster.client("import");
+        shown.keySet().forEach(name -> client.lock(name).acquire());
+
+        browser.go("locks", "a b");
+        assertThat(browser.texts("td a")).containsExactlyInAnyOrderElementsOf(shown.values());
     }
 
     @Test
@@ -271,6 +363,10 @@ class ConsoleIT {
             browser.go(page, name);
             checkLooks();
         }
+        browser.click("[aria-label=Holders] a");
+        browser.await("[aria-label=Holds]", name);
+        checkLooks();
+        browser.go("lock?name=" + name, "Queue");
         browser.click(ACTION);
         checkLooks();
     }
@@ -321,7 +417,14 @@ class ConsoleIT {
         cluster.stop(follower);
         browser.await("#health", "does not reach " + follower, "One more failure");
         browser.await("tr[data-key=" + follower + "]", "Unreachable");
-        cluster.stop(cluster.follower());
+        String other = cluster.follower();
+        open(other);
+        browser.await(
+                "#health", other + " does not reach " + follower, "tolerance is 0 instead of 1");
+        browser.await("tr[data-key=" + follower + "]", "Unreachable");
+        browser.await(".tiles", "Failure tolerance0 of 1");
+        open(leader);
+        cluster.stop(other);
         browser.await("#health", "knows no leader");
         cluster.stop(leader);
         browser.await("#health", "This node does not answer");

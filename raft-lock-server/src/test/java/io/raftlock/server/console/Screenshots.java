@@ -40,6 +40,10 @@ class Screenshots {
                 Thread.sleep(LOAD.toMillis());
                 browser.open(cluster.apiUrl(cluster.leader()));
                 capture(browser);
+                deadlock(cluster);
+                browser.go("graph?prefix=stock/", "closes a cycle");
+                capture(browser, "deadlock", "light", DESK);
+                capture(browser, "deadlock-phone", "light", PHONE);
             } finally {
                 callers.shutdownNow();
             }
@@ -84,6 +88,15 @@ class Screenshots {
                 .forEach(name -> cluster.client(name).lock("shop/orders/1042").acquireAsync());
         cluster.client("indexer").lock("shop/catalogue").acquire();
         cluster.client("price-import").lock("shop/catalogue").acquireAsync();
+    }
+
+    private static void deadlock(LocalCluster cluster) {
+        RaftLockClient restock = cluster.client("restock");
+        RaftLockClient stocktake = cluster.client("stocktake");
+        restock.lock("stock/north").acquire();
+        stocktake.lock("stock/south").acquire();
+        restock.lock("stock/south").acquireAsync();
+        stocktake.lock("stock/north").acquireAsync();
     }
 
     private static void work(RaftLockClient client, Random random) {

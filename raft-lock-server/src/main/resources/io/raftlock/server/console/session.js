@@ -1,0 +1,39 @@
+// The locks that one session holds or waits for.
+
+import { get } from './api.js';
+import { html } from './dom.js';
+import { NONE, count, printable } from './format.js';
+import { card, client, column, empty, foreign, lockLink, note, numberColumn, optionalDuration, table } from './parts.js';
+
+const LOCK = column('Lock', ({ lock }) => [lockLink(lock), note(`${lock.kind}, ${lock.state}`)]);
+const METADATA = column('Metadata', ({ metadata }) => foreign(metadata || NONE));
+const WAITERS = numberColumn('Waiters', ({ lock }) => count(lock.waiterCount));
+
+const HOLD_COLUMNS = [
+    LOCK,
+    METADATA,
+    column('Token', ({ token }) => html('code', {}, token)),
+    numberColumn('Held for', ({ heldMillis }) => optionalDuration(heldMillis)),
+    WAITERS,
+];
+const WAIT_COLUMNS = [LOCK, METADATA, numberColumn('Waited', ({ waitedMillis }) => optionalDuration(waitedMillis)), WAITERS];
+
+export const session = {
+    title: ({ id }) => printable(id ? `Session ${id}` : 'Session'),
+    load: ({ id }) => get('session-locks', { id }),
+    render({ locks, complete }) {
+        const rows = (side) => locks.flatMap((lock) => lock[side].map((party) => ({ ...party, lock })));
+        const [holds, waits] = [rows('holders'), rows('waiters')];
+        const partial = !complete && note('The session may have more locks than are shown.');
+        const any = holds[0] ?? waits[0];
+        if (!any) return card(null, empty('This session has ended, or has no lock that you may inspect.'), partial);
+        return [
+            html('p', {}, client(any.client), partial),
+            section('Holds', holds, HOLD_COLUMNS, 'It holds no lock.'),
+            section('Waits', waits, WAIT_COLUMNS, 'It waits for no lock.'),
+        ];
+    },
+};
+
+const section = (title, rows, columns, none) =>
+    card(title, rows.length > 0 ? table(title, rows, ({ lock }) => lock.name, columns) : empty(none));
