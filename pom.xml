@@ -57,15 +57,15 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <h2.version>2.3.232</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.21.6</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <javax-inject.version>1</javax-inject.version>
-    <jctools.version>4.0.5</jctools.version>
+    <jctools.version>4.0.7</jctools.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jraft.version>1.4.1</jraft.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <junit.version>5.14.4</junit.version>
-    <kubernetes-model.version>7.4.0</kubernetes-model.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
+    <kubernetes-model.version>7.4.1</kubernetes-model.version>
     <logback.version>1.5.38</logback.version>
     <mariadb-client.version>3.5.11</mariadb-client.version>
     <maven.compiler.release>17</maven.compiler.release>
@@ -74,11 +74,11 @@
     <maven-resolver.version>2.0.27</maven-resolver.version>
     <maven3.version>3.9.11</maven3.version>
     <maven4.version>4.0.0-rc-5</maven4.version>
-    <metrics.version>4.2.30</metrics.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <metrics.version>4.2.40</metrics.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <!-- The Automatic-Module-Name. Published modules set their own. -->
     <module.name>io.raftlock</module.name>
-    <netty.version>4.1.137.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- What only the owner knows, and Maven Central demands: see "Releases" in CONTRIBUTING.md. -->
     <owner.email/>
@@ -88,20 +88,20 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- The engine works with protobuf 3 only: 4.x has no EnumOutter methods that it calls. -->
-    <protobuf.version>3.25.5</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
-    <reactor.version>3.6.2</reactor.version>
+    <reactor.version>3.6.18</reactor.version>
     <repository.url/>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.35.0</selenium.version>
     <shedlock.version>7.10.1</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
-    <sisu.version>1.0.0</sisu.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <sisu.version>1.0.1</sisu.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <spring-boot4.version>4.2.0</spring-boot4.version>
-    <spring.version>6.2.12</spring.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
+    <spring.version>6.2.19</spring.version>
     <!-- Ends tests that hang, on slow machines too. -->
     <test.limit>20 m</test.limit>
     <warnings.fail>true</warnings.fail>
@@ -348,7 +348,7 @@
                     <exclude>com.alipay.sofa:hessian</exclude>
                     <exclude>com.lmax:disruptor</exclude>
                     <exclude>commons-logging:commons-logging:(,1.3)</exclude>
-                    <exclude>io.netty:netty-all:(,4.1.137.Final)</exclude>
+                    <exclude>io.netty:netty-all:(,4.1.142.Final)</exclude>
                     <exclude>junit:junit</exclude>
                     <exclude>log4j:log4j</exclude>
                   </excludes>

@@ -26,7 +26,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.4.0-jre</version>
+        <version>33.4.8-jre</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
@@ -36,7 +36,7 @@
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
-        <version>3.9.5</version>
+        <version>3.9.7</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -53,7 +53,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.5</version>
+      <version>0.8.7</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -134,7 +134,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.7</version>
+      <version>1.1.10.12</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
