@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.lock.Applied;
+import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.LogListener;
@@ -26,6 +27,7 @@ final class NodeEvents implements LogListener {
     private final FrontEnd frontEnd;
     private final ServerMetrics metrics;
     private boolean leading;
+    private long leadingTerm;
 
     NodeEvents(
             ClusterClock clock,
@@ -47,6 +49,7 @@ final class NodeEvents implements LogListener {
         long nowNanos = System.nanoTime();
         clock.start(term, state.clockMillis(), nowNanos);
         leading = true;
+        leadingTerm = term;
         tickThread.execute(() -> ticker.lead(term, state.sessions(), System.nanoTime()));
         LOG.info(
                 "leads term {} from log index {} on, with {} sessions and {} locks held",
@@ -58,6 +61,7 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void leaderReady() {
+        frontEnd.leaderStarted(leadingTerm);
         frontEnd.leaderHeard();
     }
 
@@ -79,8 +83,13 @@ final class NodeEvents implements LogListener {
     }
 
     @Override
+    public void applied(long index, Entry entry, Applied applied) {
+        metrics.applied(entry, applied);
+        applied(index, applied);
+    }
+
+    @Override
     public void applied(long index, Applied applied) {
-        metrics.applied(applied);
         // Only the leader has sessions connected to it, and measures their time.
         if (leading) {
             applied.notices().forEach(this::passOn);

@@ -178,7 +178,12 @@ public final class RaftLockServer implements AutoCloseable {
                         sessions,
                         ticker::keepAlive,
                         stateLimitBytes);
-        tickLoop.start(ticker::turn);
+        tickLoop.start(
+                nowNanos -> {
+                    long waitNanos = ticker.turn(nowNanos);
+                    frontEnd.tick();
+                    return waitNanos;
+                });
         // Before the log, so that a node that waits for the others to bootstrap can answer for its
         // status.
         listener.open(frontEnd);

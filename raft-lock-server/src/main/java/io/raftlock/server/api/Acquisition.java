@@ -10,6 +10,7 @@ import io.raftlock.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
@@ -20,6 +21,9 @@ import java.util.concurrent.Future;
  * gives up must not cancel what another has reported as granted. Both outcomes therefore claim the
  * request's spare number, which the cluster carries out once: giving up with a cancel of the
  * acquire, accepting with a cancel of nothing. A keep-alive then tells which came first.
+ *
+ * <p>If the caller hangs up, or wants to keep its place, the attempt settles nothing. The leader
+ * then gives up in the same way, unless a repeat asks about the acquire in time.
  */
 final class Acquisition {
     private static final long NO_ACQUIRE = 0;
@@ -35,6 +39,7 @@ final class Acquisition {
     private final SessionKey session;
     private final RequestNumber number;
     private final LockRequest lock;
+    private final boolean keepsPlace;
 
     /** Completes when the wait is over: with true if the lock was granted. */
     private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
@@ -47,30 +52,37 @@ final class Acquisition {
             Call call,
             SessionKey session,
             RequestNumber number,
-            LockRequest lock) {
+            LockRequest lock,
+            boolean keepsPlace) {
         this.gateway = gateway;
         this.call = call;
         this.session = session;
         this.number = number;
         this.lock = lock;
+        this.keepsPlace = keepsPlace;
     }
 
     CompletableFuture<ObjectNode> run(long waitMillis) {
         gateway.watch(session, this::pushed, waited);
         Future<?> limit = gateway.schedule(() -> waited.complete(false), waitMillis);
         call.abandoned().thenRun(() -> waited.complete(false));
-        return acquire(waitMillis > 0)
-                .exceptionally(
-                        failure -> {
-                            ApiError error = ApiError.of(failure);
-                            throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
-                        })
+        return acquire(waitMillis > 0 || keepsPlace)
+                .exceptionally(this::notAccepted)
                 .thenCompose(this::conclude)
                 .whenComplete(
                         (grant, failure) -> {
                             limit.cancel(false);
                             waited.complete(false);
                         });
+    }
+
+    private Response notAccepted(Throwable failure) {
+        ApiError error = ApiError.of(failure);
+        if (keepsPlace && error.is(ErrorCode.ALREADY_COMPLETED)) {
+            // A long wait can outlast the answer to its id. A keep-alive tells what became of it.
+            return new Response.Queued(0);
+        }
+        throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
     }
 
     private CompletableFuture<Response> acquire(boolean queue) {
@@ -86,13 +98,35 @@ final class Acquisition {
             pollLater();
         }
         return isGranted
-                .thenCompose(this::settle)
-                .thenCompose(settled -> keepAlive())
+                .thenCompose(this::settleOrPause)
                 .exceptionally(
                         failure -> {
                             throw ApiError.of(failure).afterEffect();
                         })
-                .thenApply(this::outcome);
+                .thenApply(settled -> outcome(settled.orElseThrow(this::stillWaiting)));
+    }
+
+    /** Returns the keep-alive that tells how the acquire was settled; empty if it was not. */
+    private CompletableFuture<Optional<Response.KeptAlive>> settleOrPause(boolean isGranted) {
+        if (!call.abandoned().isDone() && (isGranted || !keepsPlace)) {
+            return settled(isGranted);
+        }
+        // The time for a repeat runs from this keep-alive.
+        return keepAlive()
+                .thenCompose(
+                        alive -> {
+                            boolean isHeld = !alive.grants().isEmpty();
+                            if (!gateway.leaderExpiresAcquires()
+                                    || alive.gone().contains(number.value())
+                                    || (isHeld && !call.abandoned().isDone())) {
+                                return settled(isHeld);
+                            }
+                            return CompletableFuture.completedFuture(Optional.empty());
+                        });
+    }
+
+    private CompletableFuture<Optional<Response.KeptAlive>> settled(boolean isGranted) {
+        return settle(isGranted).thenCompose(settled -> keepAlive()).thenApply(Optional::of);
     }
 
     private void pushed(Response push) {
@@ -185,6 +219,13 @@ final class Acquisition {
                                         ApiError.Code.OUTCOME_UNKNOWN,
                                         "the acquire still waits, as its session has gone on by %d request ids: end it with /v1/cancel"
                                                 .formatted(RequestNumber.WINDOW)));
+    }
+
+    private ApiError stillWaiting() {
+        return new ApiError(
+                ApiError.Code.STILL_WAITING,
+                "\"%s\" is not granted yet: repeat this request within 5 s to keep its place in the queue"
+                        .formatted(lock.name()));
     }
 
     private ApiError notHeld() {

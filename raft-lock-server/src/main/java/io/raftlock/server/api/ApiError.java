@@ -20,6 +20,7 @@ final class ApiError extends RuntimeException {
         UNKNOWN_HOST(403),
         NOT_FOUND(404),
         WRONG_METHOD(405),
+        STILL_WAITING(409),
         TOO_LARGE(413),
         NOT_JSON(415),
         NOT_LEADER(421),

@@ -28,6 +28,7 @@ public final class ApiListener implements AutoCloseable {
     private final EventLoopGroup loops = Sockets.loops(1, "api-io");
     private final @Nullable TlsPort tls;
     private final Connections connections;
+    private final LargeBodies largeBodies = new LargeBodies();
     private final Connector connector;
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final Routes routes;
@@ -86,7 +87,7 @@ public final class ApiListener implements AutoCloseable {
                                 : tls.entrance(plain -> connection.refusePlain()),
                         new HttpServerCodec(),
                         rules,
-                        new BoundedBody(),
+                        new BoundedBody(largeBodies),
                         connection);
     }
 

@@ -3,7 +3,9 @@ package io.raftlock.server.api;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpMessage;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -15,14 +17,39 @@ import io.netty.handler.codec.http.TooLongHttpContentException;
  * failed.
  */
 final class BoundedBody extends HttpObjectAggregator {
-    static final int MAX_BYTES = 64 * 1024;
+    /** A keep-alive for 500 holds with the longest names has 346 KiB. */
+    static final int MAX_BYTES = 384 * 1024;
 
-    BoundedBody() {
+    private final LargeBodies large;
+
+    BoundedBody(LargeBodies large) {
         super(MAX_BYTES, true);
+        this.large = large;
+    }
+
+    @Override
+    protected void aggregate(FullHttpMessage aggregated, HttpContent content) throws Exception {
+        super.aggregate(aggregated, content);
+        if (aggregated.content().readableBytes() > LargeBodies.THRESHOLD_BYTES) {
+            large.receiving(ctx().channel());
+        }
+    }
+
+    @Override
+    protected void finishAggregation(FullHttpMessage aggregated) throws Exception {
+        large.ended(ctx().channel());
+        super.finishAggregation(aggregated);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+        large.ended(ctx.channel());
+        super.channelInactive(ctx);
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
+        large.ended(ctx.channel());
         FullHttpRequest failed =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
         failed.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException()));

@@ -116,6 +116,14 @@ final class Fields {
         return values.hasNonNull(field);
     }
 
+    /** Returns false if the field is missing. */
+    boolean flag(String field) {
+        if (has(field) && !values.get(field).isBoolean()) {
+            throw wrong(field, "true or false, without quotes");
+        }
+        return values.path(field).booleanValue();
+    }
+
     private JsonNode required(String field) {
         if (!has(field)) {
             throw ApiError.malformed("\"%s\" is missing".formatted(field));

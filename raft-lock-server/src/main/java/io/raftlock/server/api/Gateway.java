@@ -29,9 +29,14 @@ final class Gateway {
 
     private static final long RETRY_MILLIS = 100;
 
+    /** Leaders that speak this version of the protocol cancel uncollected acquires. */
+    private static final int EXPIRY_VERSION = 3;
+
     private final EventLoop loop;
     private final Links links;
     private final Map<SessionSecret, Set<Consumer<Response>>> watchers = new HashMap<>();
+
+    private int leaderVersion;
 
     Gateway(EventLoop loop, Links links) {
         this.loop = loop;
@@ -78,6 +83,11 @@ final class Gateway {
         return push ->
                 List.copyOf(watchers.getOrDefault(session, Set.of()))
                         .forEach(each -> each.accept(push));
+    }
+
+    /** Whether the leader that answered last cancels the acquires that nobody asks about. */
+    boolean leaderExpiresAcquires() {
+        return leaderVersion >= EXPIRY_VERSION;
     }
 
     Future<?> schedule(Runnable task, long delayMillis) {
@@ -160,9 +170,9 @@ final class Gateway {
                     .thenAccept(
                             answer -> {
                                 if (endsLink(answer) && link.isIdle()) {
-
                                     link.close();
                                 }
+                                leaderVersion = link.version();
                                 answered(answer);
                             });
         }

@@ -144,6 +144,10 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
         }
     }
 
+    int version() {
+        return version;
+    }
+
     boolean isIdle() {
         return welcome.isDone() && unanswered.isEmpty();
     }

@@ -15,9 +15,10 @@ import java.util.regex.Pattern;
 /** Acquires, extends and releases locks. Owned by the API's thread. */
 final class LockEndpoints {
     /** A wait keeps its session alive, also that of a caller who has vanished without a trace. */
-    private static final long MAX_WAIT_MILLIS = 60_000;
+    private static final long MAX_WAIT_MILLIS = 300_000;
 
-    private static final Pattern MODE = Pattern.compile("mutex|read|write|semaphore");
+    private static final List<String> MODES = List.of("mutex", "read", "write", "semaphore");
+    private static final Pattern MODE = Pattern.compile(String.join("|", MODES));
 
     private final Gateway gateway;
     private final int maxWaiting;
@@ -37,6 +38,7 @@ final class LockEndpoints {
                         "requestId",
                         "name",
                         "waitMillis",
+                        "keepPlace",
                         "maxHoldMillis",
                         "metadata",
                         "mode",
@@ -58,7 +60,7 @@ final class LockEndpoints {
     private CompletableFuture<ObjectNode> acquire(Call call) {
         Fields fields = call.fields();
         SessionKey session = fields.session();
-        RequestNumber number = numberOfAcquire(fields, "requestId");
+        RequestNumber number = RequestNumber.ofAcquire(fields, "requestId", modeName(fields));
         LockRequest lock =
                 new LockRequest(
                         fields.name(),
@@ -67,7 +69,8 @@ final class LockEndpoints {
                         fields.text("metadata", ""),
                         mode(fields));
         long waitMillis = fields.number("waitMillis", 0, MAX_WAIT_MILLIS, 0);
-        Acquisition acquisition = new Acquisition(gateway, call, session, number, lock);
+        Acquisition acquisition =
+                new Acquisition(gateway, call, session, number, lock, fields.flag("keepPlace"));
         if (waitMillis == 0) {
             return acquisition.run(0);
         }
@@ -79,10 +82,6 @@ final class LockEndpoints {
         }
         waiting++;
         return acquisition.run(waitMillis).whenComplete((grant, failure) -> waiting--);
-    }
-
-    private static RequestNumber numberOfAcquire(Fields fields, String field) {
-        return RequestNumber.of(fields, field, "acquire " + modeName(fields) + " " + fields.name());
     }
 
     private static String modeName(Fields fields) {
@@ -109,14 +108,9 @@ final class LockEndpoints {
     }
 
     private CompletableFuture<ObjectNode> cancel(Call call) {
-        SessionKey session = call.fields().session();
-        long acquire = numberOfAcquire(call.fields(), "acquireId").value();
-        RequestNumber number = RequestNumber.of(call.fields(), "requestId", "cancel " + acquire);
-        Request request =
-                new Request.CancelAcquire(
-                        session.id(), number.value(), number.answeredUpTo(), acquire);
-        return gateway.ask(call.caller(), session, request)
-                .thenApply(cancelled -> Replies.object());
+        // The mode is not needed, but a misspelled one is refused like any invalid field.
+        modeName(call.fields());
+        return new Cancellation(gateway, call, MODES).run().thenApply(done -> Replies.object());
     }
 
     private CompletableFuture<ObjectNode> extend(Call call) {

@@ -80,7 +80,11 @@ final class OperatorEndpoints {
         if (holders.stream().anyMatch(each -> each.token() <= token && token <= each.lastToken())) {
             return "current";
         }
-        return holders.isEmpty() || holders.stream().anyMatch(each -> token < each.token())
+        // Of several holders, the newest may have released first.
+        boolean isShared = lock.limit() > 1 || lock.holderCount() > 1;
+        return holders.isEmpty()
+                        || (isShared && holders.size() == lock.holderCount())
+                        || holders.stream().anyMatch(each -> token < each.token())
                 ? "stale"
                 : "unknown";
     }

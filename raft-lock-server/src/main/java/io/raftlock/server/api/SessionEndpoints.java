@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -22,6 +23,11 @@ final class SessionEndpoints {
 
     private final Gateway gateway;
     private final SecureRandom random = new SecureRandom();
+
+    /**
+     * Keep-alives with large bodies that wait for the leader, which has yet to check the caller.
+     */
+    private int largeKeepAlives;
 
     SessionEndpoints(Gateway gateway) {
         this.gateway = gateway;
@@ -74,10 +80,26 @@ final class SessionEndpoints {
     }
 
     private CompletableFuture<ObjectNode> keepAlive(Call call) {
-        List<HoldKey> holds =
-                call.fields().texts("holds", MAX_HOLDS).stream().map(HoldKey::parse).toList();
+        List<String> texts = call.fields().texts("holds", MAX_HOLDS);
+        List<HoldKey> holds = texts.stream().map(HoldKey::parse).toList();
+        SessionKey session = call.fields().session();
+        if (texts.stream().mapToInt(String::length).sum() <= LargeBodies.THRESHOLD_BYTES) {
+            return keepAlive(call.caller(), session, holds);
+        }
+        if (largeKeepAlives >= LargeBodies.MAX_AT_ONCE) {
+            throw new ApiError(
+                    ErrorCode.BUSY,
+                    "this node serves too many large keep-alives at once: try again, or at another node");
+        }
+        largeKeepAlives++;
+        return keepAlive(call.caller(), session, holds)
+                .whenComplete((answer, failure) -> largeKeepAlives--);
+    }
+
+    private CompletableFuture<ObjectNode> keepAlive(
+            HttpCaller caller, SessionKey session, List<HoldKey> holds) {
         List<Long> numbers = holds.stream().map(HoldKey::number).toList();
-        return gateway.keepAlive(call.caller(), call.fields().session(), numbers)
+        return gateway.keepAlive(caller, session, numbers)
                 .thenApply(alive -> keptAlive(holds, alive));
     }
 

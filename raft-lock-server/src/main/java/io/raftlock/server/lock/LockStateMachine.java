@@ -364,6 +364,10 @@ public final class LockStateMachine {
         return session != null && !session.secret().equals(secret);
     }
 
+    public SessionRequests requests() {
+        return new SessionRequests(sessions);
+    }
+
     /** Returns what has become of an acquire. */
     public ClaimState claimState(SessionId id, long number) {
         Session session = sessions.find(id);

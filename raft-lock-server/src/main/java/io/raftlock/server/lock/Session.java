@@ -213,6 +213,12 @@ final class Session {
         return Stream.concat(waits.stream(), holds.stream()).limit(most).toList();
     }
 
+    /** Returns the holds and waits with this number or a higher one. */
+    Stream<Claim> claimsFrom(long number) {
+        Claim first = key(number);
+        return Stream.concat(holds.tailSet(first).stream(), waits.tailSet(first).stream());
+    }
+
     /** Returns a view of the waits with a number above the first, up to the last. */
     Collection<Claim> waitsBetween(long after, long upTo) {
         return waits.subSet(key(after), false, key(upTo), true);

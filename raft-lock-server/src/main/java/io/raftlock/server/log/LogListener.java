@@ -1,6 +1,7 @@
 package io.raftlock.server.log;
 
 import io.raftlock.server.lock.Applied;
+import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Snapshot;
 
 /**
@@ -11,6 +12,11 @@ public interface LogListener {
 
     /** An entry was applied. The verdicts on its commands have been given before. */
     default void applied(long index, Applied applied) {}
+
+    /** As {@link #applied(long, Applied)}, for a listener that needs the commands as well. */
+    default void applied(long index, Entry entry, Applied applied) {
+        applied(index, applied);
+    }
 
     /** All entries that were ready have been applied: what was written for them can be flushed. */
     default void batchEnded() {}

@@ -17,6 +17,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Applied;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
@@ -25,6 +27,7 @@ import io.raftlock.server.log.ReplicatedLog;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -305,6 +308,21 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /** Counts the outcomes and notices of an entry. */
+    public void applied(Entry entry, Applied applied) {
+        List<Outcome> counted = new ArrayList<>(applied.outcomes());
+        for (int at = 0; at < counted.size(); at++) {
+            // A cancel of no acquire only takes its number, as when an HTTP caller collects a
+            // grant.
+            if (counted.get(at) instanceof Outcome.Cancelled
+                    && !(entry.commands().get(at) instanceof Command.CancelAcquire cancel
+                            && cancel.acquireNumber() != 0)) {
+                counted.set(at, new Outcome.Done());
+            }
+        }
+        applied(new Applied(counted, applied.notices()));
+    }
+
+    /** Counts the outcomes as they are. For the apply thread. */
     public void applied(Applied applied) {
         applied.outcomes().forEach(outcome -> increment(outcomes.get(outcome.kind())));
         applied.notices().forEach(this::noticed);

@@ -27,12 +27,23 @@ final class Answers {
     private final ReplicatedLog log;
     private final ClusterClock clock;
     private final PendingFlushes flushes;
+    private final UncollectedAcquires uncollected;
 
-    Answers(NodeFacts facts, ReplicatedLog log, ClusterClock clock, PendingFlushes flushes) {
+    Answers(
+            NodeFacts facts,
+            ReplicatedLog log,
+            ClusterClock clock,
+            PendingFlushes flushes,
+            UncollectedAcquires uncollected) {
+        this.uncollected = uncollected;
         this.facts = facts;
         this.log = log;
         this.clock = clock;
         this.flushes = flushes;
+    }
+
+    UncollectedAcquires uncollected() {
+        return uncollected;
     }
 
     void answer(ClientConnection to, long callId, long number, Verdict verdict) {
@@ -74,7 +85,7 @@ final class Answers {
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> gone = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = state.claimState(request.session(), number);
+            ClaimState claim = uncollected.askedAbout(state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(

@@ -13,6 +13,7 @@ public final class FrontEnd {
     private final ConnectedSessions sessions;
     private final LeaderTime time;
     private final PendingFlushes flushes = new PendingFlushes();
+    private final UncollectedAcquires uncollected;
     private final Answers answers;
     private final RequestRouter router;
 
@@ -30,7 +31,8 @@ public final class FrontEnd {
             long stateLimitBytes) {
         this.sessions = sessions;
         this.time = time;
-        answers = new Answers(facts, log, clock, flushes);
+        uncollected = new UncollectedAcquires(log, () -> time.at(System.nanoTime()));
+        answers = new Answers(facts, log, clock, flushes, uncollected);
         router =
                 new RequestRouter(
                         facts,
@@ -110,6 +112,16 @@ public final class FrontEnd {
         flushes.flushAll();
     }
 
+    /** This node leads, and has applied all entries of earlier terms but none of this one. */
+    public void leaderStarted(long term) {
+        uncollected.lead(term);
+    }
+
+    /** Cancels the acquires of HTTP callers that have gone. For each turn of the tick thread. */
+    public void tick() {
+        uncollected.expire(router.locks()::cancelled);
+    }
+
     /** A node leads, this one or another: tells clients that wait for a leader. */
     public void leaderHeard() {
         router.leaderHeard();
@@ -120,6 +132,7 @@ public final class FrontEnd {
         // In this order: a client that attaches in between finds its session forgotten, or is
         // detached.
         sessions.clear();
+        uncollected.follow();
         router.leaderLost();
         router.locks().times().clear();
     }

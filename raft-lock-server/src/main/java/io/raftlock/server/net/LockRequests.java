@@ -15,6 +15,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.wire.HttpNumbers;
 
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class LockRequests {
     private final MemoryGuard memory;
     private final DeferredTries tries;
     private final Answers answers;
+    private final UncollectedAcquires uncollected;
     private final AcquireTimes times = new AcquireTimes();
 
     /** While no lock is cached, tries need not look at the state. */
@@ -52,6 +54,7 @@ final class LockRequests {
         this.quotas = quotas;
         this.memory = memory;
         this.answers = answers;
+        uncollected = answers.uncollected();
         tries = new DeferredTries(log, sessions);
     }
 
@@ -106,6 +109,15 @@ final class LockRequests {
     }
 
     private void acquire(ClientConnection from, long callId, Command.Acquire acquire) {
+        boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
+        if (isOverHttp) {
+            Optional<Response> repeated =
+                    log.read(state -> uncollected.answerRepeat(state, acquire, answers));
+            if (repeated.isPresent()) {
+                from.send(callId, repeated.get());
+                return;
+            }
+        }
         ClientQuotas.Client client = quotas.of(from);
         String overQuota = quotas.beginRequest(client);
         if (overQuota != null) {
@@ -118,6 +130,9 @@ final class LockRequests {
                     client.requestEnded();
                     if (verdict instanceof Verdict.Done done) {
                         times.answered(acquire, done.outcome(), arrivalNanos);
+                        if (isOverHttp) {
+                            uncollected.applied(acquire);
+                        }
                     }
                     answer(from, callId, acquire, verdict);
                 };
@@ -134,7 +149,7 @@ final class LockRequests {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.Cancelled
                 && command instanceof Command.CancelAcquire cancel) {
-            times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
+            cancelled(cancel);
         }
         if (MemoryGuard.isRefusal(command, verdict)) {
             answers.add(
@@ -158,6 +173,12 @@ final class LockRequests {
         } else {
             answers.answer(to, callId, command.number(), verdict);
         }
+    }
+
+    /** A cancel has been applied. */
+    void cancelled(Command.CancelAcquire cancel) {
+        times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
+        uncollected.cancelled(cancel);
     }
 
     private static boolean wantsTokens(Command command) {

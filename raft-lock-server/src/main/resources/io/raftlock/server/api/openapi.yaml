@@ -62,7 +62,9 @@ paths:
       operationId: acquire
       summary: Acquire a lock
       description: >-
-        When the wait is over or the caller hangs up, the acquire leaves the queue (NOT_AVAILABLE). An acquire of more
+        When waitMillis is over, the acquire leaves the queue (NOT_AVAILABLE), or stays in it with keepPlace
+        (STILL_WAITING). After STILL_WAITING or a hang-up, a repeat at any node within 5 s has the old place;
+        otherwise the wait ends, and a grant that was not collected passes on. An acquire of more
         permits than its semaphore has is refused with TOO_MANY_PERMITS, also if a resize causes that during the wait.
       requestBody:
         required: true
@@ -348,7 +350,10 @@ components:
         session: {$ref: "#/components/schemas/SessionKey"}
         requestId: {$ref: "#/components/schemas/RequestId"}
         name: {$ref: "#/components/schemas/Name"}
-        waitMillis: {type: integer, minimum: 0, maximum: 60000, default: 0}
+        waitMillis: {type: integer, minimum: 0, maximum: 300000, default: 0}
+        keepPlace:
+          type: boolean
+          description: "Stay in the queue when waitMillis is over, for a repeat of this request within 5 s"
         maxHoldMillis:
           type: integer
           format: int64
@@ -368,7 +373,7 @@ components:
         requestId: {$ref: "#/components/schemas/RequestId"}
         acquireId: {$ref: "#/components/schemas/RequestId", description: "The requestId of the acquire"}
         name: {$ref: "#/components/schemas/Name"}
-        mode: {$ref: "#/components/schemas/Mode"}
+        mode: {$ref: "#/components/schemas/Mode", description: "Not needed: the acquire ends whatever its mode"}
     Extend:
       type: object
       required: [session, requestId, hold, holdMillis]

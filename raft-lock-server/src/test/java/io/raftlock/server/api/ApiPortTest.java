@@ -173,7 +173,7 @@ class ApiPortTest {
         POST /v1/acquire      | {"session":"1"}                 | 400 | /v1/open-session
         POST /v1/acquire      | {$}                             | 400 | is missing
         POST /v1/acquire      | {$,"name":""}                   | 400 | INVALID_NAME
-        POST /v1/acquire      | {$,"name":"a","waitMillis":-1}  | 400 | from 0 to 60000
+        POST /v1/acquire      | {$,"name":"a","waitMillis":-1}  | 400 | from 0 to 300000
         POST /v1/acquire      | {$,"name":"a","limit":2}        | 400 | semaphore
         POST /v1/release      | {$,"hold":"abc"}                | 400 | /v1/acquire
         POST /v1/keep-alive   | {"holds":"abc"}                 | 400 | a list

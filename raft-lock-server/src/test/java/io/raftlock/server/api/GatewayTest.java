@@ -1,21 +1,30 @@
 package io.raftlock.server.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.Activity;
+import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
 import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** How a follower forwards requests to the leader. */
 class GatewayTest {
@@ -44,6 +53,50 @@ class GatewayTest {
         @Override
         public ClientPort clientPort() {
             throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Such a leader would keep the wait for good. */
+    @Test
+    void underAnOlderLeaderAWaitThatAsksToKeepItsPlaceLeavesTheQueue() {
+        SessionKey session = new SessionKey(new SessionId(1), new SessionSecret(1, 2), 30_000);
+        RequestNumber number = new RequestNumber(HttpNumbers.LOWEST);
+        List<Long> cancelled = new CopyOnWriteArrayList<>();
+        Function<Request, Response> script =
+                request -> {
+                    if (request instanceof Request.Hello) {
+                        return new Response.Welcome(2, "n2");
+                    } else if (request instanceof Request.Attach) {
+                        return new Response.Attached(session.id());
+                    } else if (request instanceof Request.Acquire) {
+                        return new Response.Queued(1);
+                    } else if (request instanceof Request.CancelAcquire cancel) {
+                        cancelled.add(cancel.acquireNumber());
+                        return new Response.Cancelled();
+                    }
+                    return new Response.KeptAlive(0, List.of(), cancelled, List.of());
+                };
+        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
+        try (ScriptedNode older = new ScriptedNode(script.andThen(Optional::of))) {
+            EventLoop loop = threads.next();
+            ApiNode node = new Follower(older.address());
+            Gateway gateway =
+                    new Gateway(loop, new Links(node, new Connector(loop, node, null), 1));
+            Call call =
+                    new Call(
+                            new HttpCaller("127.0.0.1", "", null, ""),
+                            null,
+                            new CompletableFuture<>());
+            LockRequest lock = new LockRequest(new LockName("any"), number.value(), 0, "");
+            Acquisition acquisition = new Acquisition(gateway, call, session, number, lock, true);
+            CompletableFuture<?> answer =
+                    CompletableFuture.completedFuture(0L).thenComposeAsync(acquisition::run, loop);
+
+            assertThatThrownBy(() -> answer.get(1, TimeUnit.MINUTES))
+                    .hasMessageContaining("was not granted in time");
+            assertThat(cancelled).containsExactly(number.value());
+        } finally {
+            Sockets.stop(threads).awaitUninterruptibly();
         }
     }
 

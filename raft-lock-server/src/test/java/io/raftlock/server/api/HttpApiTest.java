@@ -195,7 +195,15 @@ class HttpApiTest {
         waiting.join().refused(504, "OUTCOME_UNKNOWN");
         assertThat(leader.get("cluster").ok().get("members")).hasSize(3);
 
-        cluster.heal();
+        // A new leader would not keep the place while the last node starts.
+        CompletableFuture<Void> healed = CompletableFuture.runAsync(cluster::heal);
+        Await.until(
+                "the cluster is whole again",
+                Patience.LONG,
+                () ->
+                        leader.acquire(second, 1, "minority", "keepPlace", true).status() == 409
+                                && healed.isDone());
+        healed.join();
         leader.release(first, 2, held).ok();
         leader.acquire(second, 1, "minority").ok();
     }

@@ -119,12 +119,12 @@ final class ApplyAdapter extends StateMachineAdapter {
                 Applied applied = state.apply(index, pending.entry());
                 listeners.show(entries);
                 pending.applied(applied.outcomes());
-                applied(index, applied);
+                applied(index, pending.entry(), applied);
             } else {
                 Entry entry = EntryCodec.decode(entries.getData(), newestFormat);
                 Applied applied = state.apply(index, entry);
                 listeners.show(entries);
-                applied(index, applied);
+                applied(index, entry, applied);
             }
             listeners.afterEntry(index);
         } catch (FutureFormatException future) {
@@ -138,9 +138,9 @@ final class ApplyAdapter extends StateMachineAdapter {
         }
     }
 
-    private void applied(long index, Applied applied) {
+    private void applied(long index, Entry entry, Applied applied) {
         snapshots.trigger().applied(applied.outcomes().size());
-        listeners.tell(listener -> listener.applied(index, applied));
+        listeners.tell(listener -> listener.applied(index, entry, applied));
     }
 
     // -- leadership

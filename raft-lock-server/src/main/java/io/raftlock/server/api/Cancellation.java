@@ -1,0 +1,107 @@
+package io.raftlock.server.api;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * One attempt at a cancel. The number of an acquire depends on its mode, so it ends the acquire
+ * under the number of each mode, whatever mode the caller has named. Owned by the API's thread.
+ */
+final class Cancellation {
+    private final Gateway gateway;
+    private final Call call;
+    private final SessionKey session;
+    private final List<RequestNumber> acquires;
+
+    Cancellation(Gateway gateway, Call call, List<String> modes) {
+        this.gateway = gateway;
+        this.call = call;
+        session = call.fields().session();
+        acquires =
+                modes.stream()
+                        .map(mode -> RequestNumber.ofAcquire(call.fields(), "acquireId", mode))
+                        .toList();
+        RequestNumber.id(call.fields(), "requestId");
+    }
+
+    CompletableFuture<Void> run() {
+        return findLive()
+                .thenCompose(
+                        live ->
+                                live.isEmpty()
+                                        ? afterEffect(forestallAll())
+                                        : forAll(live, this::cancel));
+    }
+
+    /** The acquire has ended or has yet to arrive. It may arrive, and be collected, meanwhile. */
+    private CompletableFuture<Void> forestallAll() {
+        return forAll(acquires, this::forestall)
+                .thenCompose(done -> findLive())
+                .thenCompose(live -> forAll(live, this::cancel));
+    }
+
+    private CompletableFuture<List<RequestNumber>> findLive() {
+        List<Long> numbers = acquires.stream().map(RequestNumber::value).toList();
+        return gateway.keepAlive(call.caller(), session, numbers)
+                .thenApply(alive -> acquires.stream().filter(each -> isLive(each, alive)).toList());
+    }
+
+    /** A hold that an operator has freed is both granted and gone, until it passes on. */
+    private static boolean isLive(RequestNumber acquire, Response.KeptAlive alive) {
+        return !alive.gone().contains(acquire.value())
+                || alive.grants().stream().anyMatch(grant -> grant.number() == acquire.value());
+    }
+
+    private CompletableFuture<Response> cancel(RequestNumber acquire) {
+        RequestNumber number = numberOfCancel(acquire);
+        return ask(number.value(), number.answeredUpTo(), acquire);
+    }
+
+    /**
+     * Takes the acquire's spare number, which keeps the answers of a session within their limit.
+     */
+    private CompletableFuture<Response> forestall(RequestNumber acquire) {
+        long answeredUpTo =
+                Math.min(acquire.answeredUpTo(), numberOfCancel(acquire).answeredUpTo());
+        return ask(acquire.spare(), answeredUpTo, acquire)
+                .exceptionally(
+                        failure -> {
+                            ApiError error = ApiError.of(failure);
+                            if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
+                                throw error;
+                            }
+                            // The id is too old for the acquire as well.
+                            return new Response.Done();
+                        });
+    }
+
+    private RequestNumber numberOfCancel(RequestNumber acquire) {
+        return RequestNumber.of(call.fields(), "requestId", "cancel " + acquire.value());
+    }
+
+    private CompletableFuture<Response> ask(long number, long answeredUpTo, RequestNumber acquire) {
+        return gateway.ask(
+                call.caller(),
+                session,
+                new Request.CancelAcquire(session.id(), number, answeredUpTo, acquire.value()));
+    }
+
+    private static CompletableFuture<Void> forAll(
+            List<RequestNumber> numbers,
+            Function<RequestNumber, CompletableFuture<Response>> step) {
+        return CompletableFuture.allOf(
+                numbers.stream().map(step).toArray(CompletableFuture[]::new));
+    }
+
+    private static CompletableFuture<Void> afterEffect(CompletableFuture<Void> steps) {
+        return steps.exceptionally(
+                failure -> {
+                    throw ApiError.of(failure).afterEffect();
+                });
+    }
+}

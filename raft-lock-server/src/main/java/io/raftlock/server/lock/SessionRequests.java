@@ -1,0 +1,39 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.SessionId;
+
+import java.util.List;
+import java.util.Optional;
+
+/** A read-only view of the sessions' requests. Valid during one read of the state. */
+public final class SessionRequests {
+    private final Sessions sessions;
+
+    SessionRequests(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /** Returns the acquire with this number, if it waits or holds. */
+    public Optional<Claim> claim(SessionId id, long number) {
+        return find(id).map(session -> session.claim(number));
+    }
+
+    /** Returns the holds and waits of all sessions with this number or a higher one. */
+    public List<Claim> claimsFrom(long number) {
+        return sessions.all().stream().flatMap(session -> session.claimsFrom(number)).toList();
+    }
+
+    /** Whether a command with this number would be carried out, and not answered as a repeat. */
+    public boolean isUnused(SessionId id, long number) {
+        return find(id).filter(session -> session.requests().answerTo(number) == null).isPresent();
+    }
+
+    /** Returns the highest number whose answer the session has forgotten. */
+    public long answeredUpTo(SessionId id) {
+        return find(id).map(session -> session.requests().answeredUpTo()).orElse(0L);
+    }
+
+    private Optional<Session> find(SessionId id) {
+        return Optional.ofNullable(sessions.find(id));
+    }
+}

@@ -1,0 +1,177 @@
+package io.raftlock.server.net;
+
+import static io.raftlock.server.net.UncollectedAcquires.FAILOVER_GRACE_NANOS;
+import static io.raftlock.server.net.UncollectedAcquires.GRACE_NANOS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.lock.ClaimState;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.log.Verdict;
+import io.raftlock.server.wire.HttpNumbers;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The leader's timer for HTTP acquires, against callers that come back at the worst moments. */
+class UncollectedAcquiresTest {
+    private static final LockName NAME = new LockName("orders");
+    private static final long NUMBER = HttpNumbers.ofAcquire(1, "mutex", NAME);
+
+    private final FakeLog log = new FakeLog();
+    private final SessionId holder = open(1);
+    private final SessionId caller = open(2);
+    private long nowNanos;
+    private final UncollectedAcquires acquires = new UncollectedAcquires(log, () -> nowNanos);
+
+    @BeforeEach
+    void queueBehindAHolder() {
+        acquires.lead(1);
+        log.apply(new Command.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, "")));
+        Command.Acquire acquire =
+                new Command.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
+        log.apply(acquire);
+        acquires.applied(acquire);
+    }
+
+    private SessionId open(int secret) {
+        List<Verdict> verdicts = new ArrayList<>();
+        log.propose(
+                new Command.OpenSession(
+                        new SessionSecret(secret, secret), 30_000, new ClientMetadata("c", "h", 1)),
+                verdicts::add);
+        return ((Outcome.SessionOpened) ((Verdict.Done) verdicts.get(0)).outcome()).session();
+    }
+
+    private void pass(long nanos) {
+        nowNanos += nanos;
+        acquires.expire(acquires::cancelled);
+    }
+
+    private void grant() {
+        log.apply(new Command.CancelAcquire(holder, 2, 0, 1));
+    }
+
+    private void collect() {
+        log.apply(new Command.CancelAcquire(caller, HttpNumbers.spare(NUMBER), 0, 0));
+    }
+
+    private void forgetTheId() {
+        long later = HttpNumbers.of(1 + HttpNumbers.WINDOW, "anything");
+        log.apply(new Command.CancelAcquire(caller, later, HttpNumbers.answeredUpTo(later), 0));
+    }
+
+    private ClaimState keepAlive() {
+        return log.read(state -> acquires.askedAbout(state, caller, NUMBER));
+    }
+
+    private ClaimState claim() {
+        return log.read(state -> state.claimState(caller, NUMBER));
+    }
+
+    @Test
+    void aWaitLastsWhileItIsAskedAboutAndFiveSecondsLonger() {
+        for (int poll = 0; poll < 10; poll++) {
+            pass(GRACE_NANOS - 1);
+            assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
+        }
+        pass(GRACE_NANOS);
+        assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aGrantThatNobodyCollectsPassesOn() {
+        grant();
+        keepAlive();
+        pass(GRACE_NANOS);
+        assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aCancelThatIsAppliedAfterTheCollectionDoesNothing() {
+        grant();
+        log.delay();
+        collect();
+        pass(GRACE_NANOS);
+        log.applyDelayed();
+        pass(GRACE_NANOS);
+        assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
+    }
+
+    @Test
+    void aCollectionThatIsAppliedAfterTheCancelFindsTheGrantGone() {
+        grant();
+        log.delay();
+        pass(GRACE_NANOS);
+        collect();
+        log.applyDelayed();
+        assertThat(keepAlive()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aCancelThatTheLogRefusesIsProposedAgain() {
+        log.answerWith(new Verdict.Busy());
+        pass(GRACE_NANOS);
+        log.answerWith(null);
+        pass(GRACE_NANOS);
+        assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aNewLeaderFindsTheWaitInTheStateAndAllowsMoreTime() {
+        acquires.follow();
+        pass(FAILOVER_GRACE_NANOS);
+        acquires.lead(2);
+        pass(FAILOVER_GRACE_NANOS - 1);
+        assertThat(claim()).isInstanceOf(ClaimState.Waiting.class);
+        pass(1);
+        assertThat(claim()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aNewLeaderLeavesCollectedGrantsAndOtherClientsAlone() {
+        grant();
+        collect();
+        forgetTheId();
+        long high = NUMBER + 2;
+        log.apply(new Command.Acquire(holder, high, 0, true, new LockRequest(NAME, high, 0, "")));
+
+        acquires.lead(2);
+        pass(FAILOVER_GRACE_NANOS);
+
+        assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
+        ClaimState other = log.read(state -> state.claimState(holder, high));
+        assertThat(other).isInstanceOf(ClaimState.Waiting.class);
+    }
+
+    @Test
+    void aGrantWithAForgottenIdIsHiddenOnceItsCancelIsProposed() {
+        forgetTheId();
+        grant();
+        log.delay();
+        pass(GRACE_NANOS);
+        assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
+        acquires.follow();
+        assertThat(keepAlive()).isInstanceOf(ClaimState.Waiting.class);
+        log.applyDelayed();
+        assertThat(keepAlive()).isInstanceOf(ClaimState.Gone.class);
+    }
+
+    @Test
+    void aGrantWithAForgottenIdStaysOnceItWasReported() {
+        forgetTheId();
+        grant();
+        assertThat(keepAlive()).isInstanceOf(ClaimState.Holding.class);
+        pass(GRACE_NANOS);
+        assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
+    }
+}
