@@ -1,74 +1,183 @@
 #!/usr/bin/env node
-// Works under a lock, and survives the loss of a node. Needs Node 18 and no packages.
+// Works under a lock, and survives the loss of a node. Copy the class RaftLock. It needs Node 18 and no packages.
 //
 //     RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602 ./lock.mjs nightly-report
 import { randomBytes } from "node:crypto";
+import { existsSync, realpathSync } from "node:fs";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 
-const urls = (process.env.RAFT_LOCK_URLS ?? "http://127.0.0.1:7601").split(",");
-const ttlMillis = 30_000;
+/** The cluster has refused or cannot be reached, or the lock is lost. */
+export class LockError extends Error {
+  constructor(code, message) {
+    super(message);
+    this.code = code;
+  }
+}
 
-/** Sends the same request to one node after the other, until it is done or refused. */
-async function post(operation, fields) {
-  let problem;
-  for (const url of [...urls, ...urls, ...urls]) {
+/** One hold of a lock, in a session of its own. Call `run` once. */
+export class RaftLock {
+  // A wait keeps its place for 5 s: enough to get past one silent node.
+  static POLL_MILLIS = 1_000;
+  static TIMEOUT_MILLIS = 3_000;
+
+  /** The fencing token, as a BigInt. Pass it to whatever the lock protects. */
+  token;
+
+  #urls;
+  #name;
+  #waitMillis;
+  #ttlMillis;
+  #node = 0;
+  #session;
+  #holds = [];
+  #expires = -Infinity;
+  #ended = new AbortController();
+
+  constructor(urls, name, { waitMillis = Infinity, ttlMillis = 30_000 } = {}) {
+    this.#urls = urls;
+    this.#name = name;
+    this.#waitMillis = waitMillis;
+    this.#ttlMillis = ttlMillis;
+  }
+
+  /** Aborted when the lock can no longer be relied on, or has been released. */
+  get signal() {
+    return this.#ended.signal;
+  }
+
+  /** Throws unless the lock can be relied on now. Unlike `signal`, this is right after a blocked event loop too. */
+  check() {
+    if (performance.now() >= this.#expires) this.#end();
+    this.signal.throwIfAborted();
+  }
+
+  /** Waits for the lock, calls `work` with this object, and releases the lock. Returns what `work` returns. */
+  async run(work) {
+    const opened = await this.#post("open-session", {
+      client: basename(process.argv[1] ?? "node"),
+      pid: process.pid,
+      ttlMillis: this.#ttlMillis,
+      secret: randomBytes(16).toString("hex"),
+    });
+    this.#session = opened.session;
     try {
-      const response = await fetch(`${url}/v1/${operation}`, {
+      this.#keepAlive();
+      const grant = await this.#acquire();
+      this.token = BigInt(grant.token);
+      this.#holds = [grant.hold];
+      if (grant.recalled) this.#end();
+      this.check();
+      this.#watch();
+      return await work(this);
+    } finally {
+      this.#end();
+      // If no node answers, the session expires.
+      await this.#post("close-session", { session: this.#session }).catch(() => {});
+    }
+  }
+
+  #end() {
+    this.#ended.abort(new LockError("LOST", "the lock is lost"));
+  }
+
+  /** Returns false as soon as the hold has ended. */
+  #pause(millis) {
+    return sleep(Math.max(0, millis), true, { signal: this.signal }).catch(() => false);
+  }
+
+  async #acquire() {
+    const end = performance.now() + this.#waitMillis;
+    for (let requestId = 1; ; ) {
+      const left = Math.max(0, Math.round(end - performance.now()));
+      const keepPlace = left > RaftLock.POLL_MILLIS;
+      const waitMillis = Math.min(left, RaftLock.POLL_MILLIS);
+      try {
+        return await this.#post("acquire", { session: this.#session, requestId, name: this.#name, waitMillis, keepPlace });
+      } catch (error) {
+        if (error.code === "NOT_AVAILABLE" && keepPlace) requestId++; // The place is lost: queue again.
+        else if (error.code !== "STILL_WAITING") throw error;
+      }
+    }
+  }
+
+  async #keepAlive() {
+    while (await this.#pause(this.#ttlMillis / 4)) {
+      try {
+        const { held, lost } = await this.#post("keep-alive", { session: this.#session, holds: this.#holds });
+        if (lost.length > 0 || held.some((hold) => hold.recalled)) this.#end();
+      } catch (error) {
+        if (error.code !== "UNREACHABLE") this.#end();
+      }
+    }
+  }
+
+  /** Has its own timer, so that no stuck request delays the news. */
+  async #watch() {
+    while (await this.#pause(this.#expires - performance.now())) {
+      if (performance.now() >= this.#expires) this.#end();
+    }
+  }
+
+  /** Asks one node after the other, for up to a TTL, until one knows. */
+  async #post(operation, fields) {
+    const end = performance.now() + this.#ttlMillis;
+    for (let node = this.#node; ; this.#node = node = (node + 1) % this.#urls.length) {
+      const url = this.#urls[node];
+      const sent = performance.now();
+      const { status, answer } = await this.#send(`${url}/v1/${operation}`, fields);
+      if (status === 200) {
+        if (operation === "acquire" || operation === "keep-alive") {
+          // Counted from the sending, with a margin for clock drift.
+          this.#expires = Math.max(this.#expires, sent + 0.99 * this.#ttlMillis);
+        }
+        return answer;
+      }
+      if (status < 500) throw new LockError(answer.code, answer.message);
+      if (performance.now() >= end) {
+        throw new LockError("UNREACHABLE", `${operation} failed at every attempt, last at ${url}: ${answer.message}`);
+      }
+      await sleep(100);
+    }
+  }
+
+  /** No answer, or the error page of a proxy, counts as status 503. */
+  async #send(url, fields) {
+    try {
+      const response = await fetch(url, {
         method: "POST",
         headers: { "Content-Type": "application/json" },
         body: JSON.stringify(fields),
-        signal: AbortSignal.timeout(10_000 + (fields.waitMillis ?? 0)),
+        signal: AbortSignal.timeout(RaftLock.TIMEOUT_MILLIS),
       });
-      const answer = await response.json();
-      if (response.ok) return answer;
-      problem = answer.message;
-      if (response.status < 500) break;
+      const body = await response.text();
+      if (!response.headers.get("Content-Type")?.startsWith("application/json")) {
+        throw new Error(`status ${response.status}`);
+      }
+      return { status: response.status, answer: JSON.parse(body) };
     } catch (error) {
-      problem = `no node has settled ${operation}; ${url}: ${(error.cause ?? error).message}`;
+      return { status: 503, answer: { message: (error.cause ?? error).message } };
     }
-    await sleep(100);
-  }
-  throw new Error(problem);
-}
-
-/** Calls `work` with the token, and with a function that throws when the lock cannot be relied on. */
-async function withLock(name, waitMillis, work) {
-  const secret = randomBytes(16).toString("hex");
-  const { session } = await post("open-session", { client: "lock.mjs", pid: process.pid, ttlMillis, secret });
-  let timer;
-  try {
-    const { hold, token } = await post("acquire", { session, requestId: 1, name, waitMillis });
-    let leaseEnd = 0;
-    let lost = false;
-    const renew = async () => {
-      const sent = performance.now();
-      const { held } = await post("keep-alive", { session, holds: [hold] });
-      lost ||= held.length === 0 || held[0].recalled;
-      // Counted from the sending, with a margin for clocks that run at different rates.
-      leaseEnd = Math.max(leaseEnd, sent + 0.99 * ttlMillis);
-    };
-    await renew();
-    timer = setInterval(() => renew().catch(() => (lost = true)), ttlMillis / 4);
-    await work(BigInt(token), () => {
-      if (lost || performance.now() >= leaseEnd) throw new Error("the lock is lost");
-    });
-    await post("release", { session, requestId: 2, hold });
-  } finally {
-    clearInterval(timer);
-    await post("close-session", { session });
   }
 }
 
-try {
+async function main() {
   if (process.argv.length !== 3) throw new Error("usage: lock.mjs NAME");
-  await withLock(process.argv[2], 20_000, async (token, check) => {
+  const urls = (process.env.RAFT_LOCK_URLS ?? "http://127.0.0.1:7601").split(",");
+  await new RaftLock(urls, process.argv[2], { waitMillis: 20_000 }).run(async (lock) => {
     for (const step of [1, 2, 3]) {
-      check();
-      console.log(`step ${step} with token ${token}`);
-      await sleep(200);
+      lock.check();
+      console.log(`step ${step} with token ${lock.token}`);
+      await sleep(200, null, { signal: lock.signal });
     }
   });
-} catch (error) {
-  console.error(error.message);
-  process.exitCode = 1;
+}
+
+const script = process.argv[1] ?? "";
+if (existsSync(script) && realpathSync(script) === fileURLToPath(import.meta.url)) {
+  await main().catch((error) => {
+    console.error((error.cause ?? error).message);
+    process.exitCode = 1;
+  });
 }

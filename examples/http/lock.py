@@ -1,11 +1,17 @@
 #!/usr/bin/env python3
-"""Works under a lock, and survives the loss of a node. Needs the standard library alone.
+"""Works under a lock, and survives the loss of a node.
 
-    RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602 ./lock.py nightly-report
+Copy the class RaftLock. It needs only the standard library.
+
+    export RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602
+    ./lock.py nightly-report
 """
+from __future__ import annotations
+
 import contextlib
 import http.client
 import json
+import math
 import os
 import secrets
 import sys
@@ -13,80 +19,155 @@ import threading
 import time
 import urllib.error
 import urllib.request
-
-URLS = os.environ.get("RAFT_LOCK_URLS", "http://127.0.0.1:7601").split(",")
-TTL_SECONDS = 30
+from collections.abc import Callable, Sequence
+from typing import Any
 
 
 class LockError(Exception):
-    """The cluster has refused, or cannot be reached."""
+    """The cluster has refused or cannot be reached, or the lock is lost."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
 
 
-def post(operation, **fields):
-    """Sends the same request to one node after the other, until it is done or refused."""
-    body = json.dumps(fields).encode()
-    timeout = 10 + fields.get("waitMillis", 0) / 1000
-    for url in URLS * 3:
-        request = urllib.request.Request(f"{url}/v1/{operation}", body, {"Content-Type": "application/json"})
+class RaftLock:
+    """One hold of a lock, in a session of its own. Use it once, in `with`.
+
+    Times are in seconds. If the lock can no longer be relied on, `on_lost` is
+    called once, on another thread. Pass `token` to whatever the lock protects.
+    """
+
+    # A wait keeps its place for 5 s: enough to get past one silent node.
+    POLL = 1
+    TIMEOUT = 3
+
+    def __init__(self, urls: Sequence[str], name: str, *,
+                 wait: float = math.inf, ttl: float = 30,
+                 on_lost: Callable[[], object] = lambda: None) -> None:
+        self.token = 0
+        self._urls, self._name, self._on_lost = urls, name, on_lost
+        self._wait, self._ttl = wait, ttl
+        self._node = 0
+        self._session = ""
+        self._holds: list[str] = []
+        self._expires = -math.inf
+        self._closed = False
+        self._ended = threading.Event()
+
+    def __enter__(self) -> RaftLock:
+        self._session = self._post(
+            "open-session", client=os.path.basename(sys.argv[0]),
+            pid=os.getpid(), ttlMillis=round(self._ttl * 1000),
+            secret=secrets.token_hex(16))["session"]
         try:
-            with urllib.request.urlopen(request, timeout=timeout) as response:
-                return json.load(response)
-        except (OSError, http.client.HTTPException) as error:
-            if isinstance(error, urllib.error.HTTPError) and error.code < 500:
-                raise LockError(json.load(error)["message"]) from None
-            problem = f"{url}: {error}"
-        time.sleep(0.1)
-    raise LockError(f"no node has settled {operation}; {problem}")
+            threading.Thread(target=self._keep_alive, daemon=True).start()
+            grant = self._acquire()
+            self.token, self._holds = int(grant["token"]), [grant["hold"]]
+            if grant["recalled"]:
+                self._ended.set()
+            self.check()
+            threading.Thread(target=self._watch, daemon=True).start()
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
 
+    def __exit__(self, *_: object) -> None:
+        """Releases the lock. If no node answers, the session expires."""
+        self._closed = True
+        self._ended.set()
+        with contextlib.suppress(LockError):
+            self._post("close-session", session=self._session)
 
-class Lease:
-    """Knows for how long a hold can be relied on."""
+    def check(self) -> None:
+        """Raises LockError unless the lock can be relied on now."""
+        if self._ended.is_set() or time.monotonic() >= self._expires:
+            self._ended.set()
+            raise LockError("LOST", "the lock is lost")
 
-    def __init__(self, session, grant):
-        self.token = int(grant["token"])
-        self._fields = {"session": session, "holds": [grant["hold"]]}
-        self.renew()
+    def _acquire(self) -> dict[str, Any]:
+        end = time.monotonic() + self._wait
+        request_id = 1
+        while True:
+            left = max(0, end - time.monotonic())
+            try:
+                return self._post(
+                    "acquire", session=self._session, requestId=request_id,
+                    name=self._name, keepPlace=left > self.POLL,
+                    waitMillis=round(min(left, self.POLL) * 1000))
+            except LockError as error:
+                if error.code == "NOT_AVAILABLE" and left > self.POLL:
+                    request_id += 1  # The place is lost: queue again.
+                elif error.code != "STILL_WAITING":
+                    raise
 
-    def renew(self):
-        sent = time.monotonic()
-        held = post("keep-alive", **self._fields)["held"]
-        # Counted from the sending, with a margin for clocks that run at different rates.
-        self._end = sent + 0.99 * TTL_SECONDS if held and not held[0]["recalled"] else sent
+    def _keep_alive(self) -> None:
+        while not self._ended.wait(self._ttl / 4):
+            try:
+                answer = self._post("keep-alive", session=self._session,
+                                    holds=self._holds)
+                if answer["lost"] or any(
+                        hold["recalled"] for hold in answer["held"]):
+                    self._ended.set()
+            except LockError as error:
+                if error.code != "UNREACHABLE":
+                    self._ended.set()
 
-    def renew_until(self, done):
+    def _watch(self) -> None:
+        """Has its own thread, so that no stuck request delays the news."""
+        while not self._ended.wait(self._expires - time.monotonic()):
+            with contextlib.suppress(LockError):
+                self.check()
+        if not self._closed:
+            self._on_lost()
+
+    def _post(self, operation: str, **fields: object) -> dict[str, Any]:
+        """Asks one node after the other, for up to a TTL, until one knows."""
+        end = time.monotonic() + self._ttl
+        node = self._node
+        while True:
+            url, sent = self._urls[node], time.monotonic()
+            try:
+                status, answer = self._send(f"{url}/v1/{operation}", fields)
+                if status < 500:
+                    break
+                problem = answer["message"]
+            except (OSError, ValueError, http.client.HTTPException) as error:
+                problem = str(error)
+            if time.monotonic() >= end:
+                raise LockError("UNREACHABLE", f"{operation} failed at every "
+                                f"attempt, last at {url}: {problem}")
+            self._node = node = (node + 1) % len(self._urls)
+            time.sleep(0.1)
+        if status != 200:
+            raise LockError(answer["code"], answer["message"])
+        if operation in ("acquire", "keep-alive"):
+            # Counted from the sending, with a margin for clock drift.
+            self._expires = max(self._expires, sent + 0.99 * self._ttl)
+        return answer
+
+    def _send(self, url: str, fields: object) -> tuple[int, dict[str, Any]]:
+        request = urllib.request.Request(url, json.dumps(fields).encode(),
+                                         {"Content-Type": "application/json"})
         try:
-            while not done.wait(TTL_SECONDS / 4):
-                self.renew()
-        except LockError:
-            self._end = time.monotonic()
-
-    def check(self):
-        if time.monotonic() >= self._end:
-            raise LockError("the lock is lost")
-
-
-@contextlib.contextmanager
-def locked(name, wait_seconds):
-    session = post("open-session", client="lock.py", pid=os.getpid(), ttlMillis=TTL_SECONDS * 1000,
-                   secret=secrets.token_hex(16))["session"]
-    done = threading.Event()
-    try:
-        grant = post("acquire", session=session, requestId=1, name=name, waitMillis=wait_seconds * 1000)
-        lease = Lease(session, grant)
-        threading.Thread(target=lease.renew_until, args=[done], daemon=True).start()
-        yield lease
-        post("release", session=session, requestId=2, hold=grant["hold"])
-    finally:
-        done.set()
-        post("close-session", session=session)
+            with urllib.request.urlopen(request, timeout=self.TIMEOUT) as ok:
+                return ok.status, json.load(ok)
+        except urllib.error.HTTPError as error:
+            with error:
+                if error.headers.get_content_type() != "application/json":
+                    raise  # The error page of a proxy.
+                return error.code, json.load(error)
 
 
-def main(name):
-    with locked(name, wait_seconds=20) as lease:
+def main(name: str) -> None:
+    urls = os.environ.get("RAFT_LOCK_URLS", "http://127.0.0.1:7601").split(",")
+    lost = threading.Event()
+    with RaftLock(urls, name, wait=20, on_lost=lost.set) as lock:
         for step in 1, 2, 3:
-            lease.check()
-            print(f"step {step} with token {lease.token}", flush=True)
-            time.sleep(0.2)
+            lock.check()
+            print(f"step {step} with token {lock.token}", flush=True)
+            lost.wait(0.2)
 
 
 if __name__ == "__main__":
