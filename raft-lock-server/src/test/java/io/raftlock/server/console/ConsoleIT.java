@@ -322,6 +322,23 @@ class ConsoleIT {
     }
 
     @Test
+    void aLockIsReleasedThroughNginxWithTheDocumentedSettings(@TempDir Path prefix)
+            throws IOException {
+        LockGrant hung = cluster.client("export").lock("ledger").acquire();
+        try (DocumentedProxy proxy =
+                new DocumentedProxy(prefix, cluster.apiUrl(cluster.follower()))) {
+            browser.open(proxy.url());
+            browser.await("footer", "node n");
+            signIn("", LocalCluster.ADMIN_SECRET);
+            browser.go("lock?name=ledger", "export");
+            browser.click(ACTION);
+            browser.type("it hangs", Keys.ENTER);
+            assertThat(hung.releaseRequested()).succeedsWithin(Patience.LONG);
+            open(cluster.follower());
+        }
+    }
+
+    @Test
     void aLateConfirmationSparesTheNextHolder() {
         LockGrant first = cluster.client("export").lock("ledger").acquire();
         signIn("", LocalCluster.ADMIN_SECRET);
