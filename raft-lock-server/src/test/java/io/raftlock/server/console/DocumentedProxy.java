@@ -41,8 +41,7 @@ final class DocumentedProxy implements AutoCloseable {
         String settings =
                 page.substring(start, page.indexOf("```", start))
                         .replaceAll(
-                                "server \\S+;",
-                                "server " + URI.create(nodeUrl).getAuthority() + ";")
+                                "server \\S+:7601", "server " + URI.create(nodeUrl).getAuthority())
                         .replaceAll("listen \\S+;", "listen 127.0.0.1:" + port + ";");
         Files.writeString(prefix.resolve("nginx.conf"), CONFIGURATION.formatted(settings));
         process =
@@ -67,7 +66,7 @@ final class DocumentedProxy implements AutoCloseable {
     }
 
     String url() {
-        return "http://localhost:" + port + "/";
+        return "http://127.0.0.1:" + port + "/";
     }
 
     @Override

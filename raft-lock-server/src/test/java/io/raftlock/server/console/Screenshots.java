@@ -7,6 +7,7 @@ import io.raftlock.server.LocalCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ class Screenshots {
                 Thread.sleep(LOAD.toMillis());
                 browser.open(cluster.apiUrl(cluster.leader()));
                 capture(browser);
+                browser.type(Keys.ESCAPE);
                 deadlock(cluster);
                 browser.go("graph?prefix=stock/", "closes a cycle");
                 capture(browser, "deadlock", "light", DESK);
