@@ -209,6 +209,11 @@ final class Machines implements AutoCloseable {
             return server != null && !mustEnd;
         }
 
+        boolean isHealthy() {
+            RaftLockServer running = server;
+            return running != null && running.health().isServing();
+        }
+
         /** Returns the id of the cluster that the disk makes this node a member of. */
         Optional<String> cluster() {
             List<String> lines = membership();

@@ -57,7 +57,14 @@ public final class Introducer implements AutoCloseable {
                         () -> {});
         link.connectOr(answer::completeExceptionally);
         return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .whenComplete((introduction, failure) -> link.close());
+                .whenComplete((introduction, failure) -> close(link));
+    }
+
+    /** An event loop that stops closes its connections itself. */
+    private void close(PeerLink link) {
+        if (!loops.isShuttingDown()) {
+            link.close();
+        }
     }
 
     @Override
