@@ -88,7 +88,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- The engine works with protobuf 3 only: 4.x has no EnumOutter methods that it calls. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <!-- 3.25.9 prints a warning for each message class of the engine, whose generated code is older than 21.7. -->
+    <protobuf.version>3.25.5</protobuf.version>
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
     <reactor.version>3.6.18</reactor.version>
