@@ -6,7 +6,8 @@ import java.util.Objects;
  * The name and the secret of a user of the cluster, as {@code raft-lock users add} has printed it.
  *
  * @param user the name
- * @param secret never printed or logged
+ * @param secret never printed or logged. White space around it, such as the line end of a file, is
+ *     removed
  */
 public record Credentials(String user, String secret) {
     /**
@@ -14,7 +15,7 @@ public record Credentials(String user, String secret) {
      */
     public Credentials {
         Objects.requireNonNull(user, "user");
-        Objects.requireNonNull(secret, "secret");
+        secret = Objects.requireNonNull(secret, "secret").strip();
         if (user.isEmpty() || secret.isEmpty()) {
             throw new IllegalArgumentException(
                     "credentials need the name of a user and its secret, but the %s is empty"

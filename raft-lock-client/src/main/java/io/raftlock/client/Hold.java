@@ -3,6 +3,7 @@ package io.raftlock.client;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -317,8 +318,8 @@ final class Hold {
         if (setDeadline(deadlineNanos()) && isFirst) {
             LOG.warn(
                     "an operator frees the lock \"{}\"{}; release it within {} ms, or it is lost",
-                    label(),
-                    reason.isEmpty() ? "" : " (" + reason + ")",
+                    OneLine.of(label()),
+                    reason.isEmpty() ? "" : " (" + OneLine.of(reason) + ")",
                     TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - loop.nanoTime())));
             callbacks.run(() -> releaseRequested.complete(reason));
         }

@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.OneLine;
 import io.raftlock.protocol.SessionId;
 
 import org.slf4j.Logger;
@@ -109,9 +110,9 @@ final class LongWaits {
                 long waited = loop.nanoTime() - call.firstSentNanos();
                 LOG.warn(
                         "still waiting for the lock \"{}\" after {} s{}",
-                        call.name(),
+                        OneLine.of(call.name().toString()),
                         TimeUnit.NANOSECONDS.toSeconds(waited),
-                        why);
+                        OneLine.of(why));
             }
         }
 

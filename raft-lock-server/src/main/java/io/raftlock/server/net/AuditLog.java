@@ -1,5 +1,7 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.OneLine;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,7 @@ final class AuditLog {
      * @param by name of the user, or what else showed that the caller may do that
      */
     void done(String by, Caller caller, String what) {
-        LOG.info("{} from {}: {}", printable(by), caller.address(), printable(what));
+        LOG.info("{} from {}: {}", OneLine.of(by), caller.address(), OneLine.of(what));
     }
 
     void denied(Caller to, String why) {
@@ -38,9 +40,9 @@ final class AuditLog {
         if (count <= MAX_LINES) {
             LOG.warn(
                     "denied {} from {}: {}{}",
-                    printable(to.name()),
+                    OneLine.of(to.name()),
                     to.address(),
-                    printable(why),
+                    OneLine.of(why),
                     count < MAX_LINES ? "" : "; further refusals of this minute are not logged");
         }
     }
@@ -52,13 +54,5 @@ final class AuditLog {
         }
         boolean isCounted = refusals.containsKey(name) || refusals.size() < MAX_NAMES;
         return refusals.merge(isCounted ? name : OTHERS, 1, Integer::sum);
-    }
-
-    /** No text of a client can begin a line of its own. */
-    private static String printable(String text) {
-        return text.codePoints()
-                .map(each -> Character.isISOControl(each) ? '?' : each)
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                .toString();
     }
 }

@@ -19,7 +19,8 @@ record Caller(String address, String certificateName, String loginName, String s
     static Caller of(String address, String certificateName, @Nullable Login login) {
         return login == null
                 ? new Caller(address, certificateName, "", "")
-                : new Caller(address, certificateName, login.user(), Login.hash(login.secret()));
+                : new Caller(
+                        address, certificateName, login.user(), Login.hash(login.secret().strip()));
     }
 
     /**

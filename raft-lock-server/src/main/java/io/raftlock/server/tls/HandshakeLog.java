@@ -1,6 +1,7 @@
 package io.raftlock.server.tls;
 
 import io.netty.channel.Channel;
+import io.raftlock.protocol.OneLine;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ final class HandshakeLog {
 
     private void log(String line) {
         if (isDue(line)) {
-            LOG.warn(line);
+            LOG.warn(OneLine.of(line));
         }
     }
 

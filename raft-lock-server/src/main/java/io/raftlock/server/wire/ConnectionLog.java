@@ -2,6 +2,7 @@ package io.raftlock.server.wire;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.raftlock.protocol.OneLine;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +50,7 @@ public final class ConnectionLog {
                     "{}: closed the connection with {}: {}{}",
                     port,
                     channel.remoteAddress(),
-                    reason.replaceAll("\\p{Cc}", "?"),
+                    OneLine.of(reason),
                     count < MAX_LINES ? "" : "; further ones of this minute are not logged");
         }
     }

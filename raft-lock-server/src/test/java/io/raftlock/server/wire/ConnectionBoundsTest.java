@@ -113,7 +113,7 @@ class ConnectionBoundsTest {
                     .hasSize(ConnectionLog.MAX_LINES + 1)
                     .last()
                     .asString()
-                    .endsWith("two?lines");
+                    .endsWith("two\\u{a}lines");
         }
     }
 }

@@ -1,0 +1,40 @@
+package io.raftlock.protocol;
+
+/** Makes text that somebody else has chosen safe to put into a log or onto a terminal. */
+public final class OneLine {
+    private OneLine() {}
+
+    /**
+     * Returns the text with an escape in place of each character that could end the line, reorder
+     * it or hide in it: controls, format characters such as the bidirectional ones, line and
+     * paragraph separators, and code points that are no characters.
+     */
+    public static String of(String text) {
+        StringBuilder line = new StringBuilder(text.length());
+        int at = 0;
+        while (at < text.length()) {
+            int codePoint = text.codePointAt(at);
+            if (isPrintable(codePoint)) {
+                line.appendCodePoint(codePoint);
+            } else {
+                line.append("\\u{").append(Integer.toHexString(codePoint)).append('}');
+            }
+            at += Character.charCount(codePoint);
+        }
+        return line.toString();
+    }
+
+    private static boolean isPrintable(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR,
+                    Character.PRIVATE_USE,
+                    Character.SURROGATE,
+                    Character.UNASSIGNED ->
+                    false;
+            default -> true;
+        };
+    }
+}
