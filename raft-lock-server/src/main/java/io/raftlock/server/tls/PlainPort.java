@@ -1,12 +1,19 @@
 package io.raftlock.server.tls;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+
+import java.util.Objects;
 
 /** The first handler on a port without TLS: says so when a caller speaks it. */
 public final class PlainPort extends ChannelInboundHandlerAdapter {
-    private static final HandshakeLog CALLERS = new HandshakeLog();
+    /** Kept by the listening channel, so that nodes in one JVM do not silence each other. */
+    private static final AttributeKey<HandshakeLog> CALLERS =
+            AttributeKey.valueOf(PlainPort.class, "callers");
 
     private final String name;
 
@@ -17,13 +24,23 @@ public final class PlainPort extends ChannelInboundHandlerAdapter {
         this.name = name;
     }
 
+    private static HandshakeLog logOf(Channel caller) {
+        Attribute<HandshakeLog> log =
+                Objects.requireNonNullElse(caller.parent(), caller).attr(CALLERS);
+        log.compareAndSet(null, new HandshakeLog());
+        return log.get();
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         if (bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TlsEntrance.HANDSHAKE) {
             bytes.release();
-            CALLERS.refused(
-                    name, ctx.channel(), "speaks TLS, which this node is not configured for");
+            logOf(ctx.channel())
+                    .refused(
+                            name,
+                            ctx.channel(),
+                            "speaks TLS, which this node is not configured for");
             ctx.close();
         } else {
             ctx.fireChannelRead(bytes);
