@@ -1,12 +1,21 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.OneLine;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** A table whose columns are aligned with spaces. */
+/**
+ * A table whose columns are aligned with spaces. An unusually long cell shifts only its own row.
+ */
 final class TextTable {
     private static final String GAP = "  ";
+
+    /** Cells of this length always widen their column, and those above the second never do. */
+    private static final int SHORT_CELL = 32;
+
+    private static final int LONG_CELL = 80;
 
     private final List<List<String>> rows = new ArrayList<>();
     private final Collection<String> numeric;
@@ -24,7 +33,7 @@ final class TextTable {
 
     /** Adds a row. If it has fewer cells than the header, the last may be wider than its column. */
     void add(List<String> cells) {
-        rows.add(cells);
+        rows.add(cells.stream().map(OneLine::of).toList());
     }
 
     List<String> lines() {
@@ -46,14 +55,26 @@ final class TextTable {
     }
 
     private void widen() {
-        int columns = rows.get(0).size();
-
-        for (List<String> row : rows) {
-            int aligned = row.size() < columns ? row.size() - 1 : columns;
-            for (int at = 0; at < aligned; at++) {
-                widths[at] = Math.max(widths[at], row.get(at).length());
+        for (int at = 0; at < widths.length; at++) {
+            int[] lengths = sortedLengths(at);
+            int median = lengths.length == 0 ? 0 : lengths[(lengths.length - 1) / 2];
+            int limit = Math.min(LONG_CELL, Math.max(SHORT_CELL, 2 * median));
+            widths[at] = Math.max(widths[at], rows.get(0).get(at).length());
+            for (int length : lengths) {
+                if (length <= limit) {
+                    widths[at] = Math.max(widths[at], length);
+                }
             }
         }
+    }
+
+    private int[] sortedLengths(int column) {
+        return rows.stream()
+                .skip(1)
+                .filter(row -> row.size() == widths.length || column < row.size() - 1)
+                .mapToInt(row -> row.get(column).length())
+                .sorted()
+                .toArray();
     }
 
     private String line(List<String> row) {
