@@ -9,6 +9,7 @@
       <directory>../scripts</directory>
       <outputDirectory>bin</outputDirectory>
       <includes>
+        <include>class-data</include>
         <include>cluster</include>
         <include>raft-lock</include>
         <include>rolling-restart</include>
@@ -21,6 +22,8 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>lib.sh</include>
+        <include>lib-class-data.sh</include>
+        <include>lib-run.sh</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

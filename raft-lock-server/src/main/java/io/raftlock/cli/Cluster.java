@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import io.raftlock.client.Credentials;
+import io.raftlock.client.LockException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.protocol.Login;
 import io.raftlock.server.config.HostPort;
@@ -10,11 +11,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
 /** The options that say which cluster to ask, and as whom. */
 final class Cluster {
+    /** Longer than a cluster that is well takes to answer. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(1);
+
     @Mixin private @Nullable Targets targets;
 
     @ArgGroup(exclusive = false)
@@ -45,6 +50,25 @@ final class Cluster {
         return builder;
     }
 
+    /**
+     * Reports a forgotten {@code --ca}, with which a client would search until its time is over.
+     *
+     * @throws CommandException if the nodes require TLS, and the client does not use it
+     */
+    void checkEncryption(RaftLockClient client) {
+        if (targets().isEncrypted()) {
+            return;
+        }
+        try {
+            Duration unused = client.ping(FIRST_ANSWER);
+        } catch (LockException unanswered) {
+            // Any other cause is reported by the request that follows, if it lasts.
+            try (StatusProbe probe = new StatusProbe(targets().calls())) {
+                StatusReport unused = probe.ask(targets().resolve());
+            }
+        }
+    }
+
     /** Whether nodes may be asked without TLS if they do not speak it yet. */
     boolean isTlsOptional() {
         return targets().isTlsOptional();
@@ -57,7 +81,7 @@ final class Cluster {
                                 addresses().stream()
                                         .map(HostPort::toString)
                                         .toArray(String[]::new));
-        Login login = UserOptions.loginOf(user);
+        Login login = targets().login(user);
         return login == null
                 ? builder
                 : builder.credentials(new Credentials(login.user(), login.secret()));

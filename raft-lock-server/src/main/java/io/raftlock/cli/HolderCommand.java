@@ -8,6 +8,7 @@ import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LockUser;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
+import io.raftlock.protocol.OneLine;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
@@ -65,20 +66,22 @@ final class HolderCommand implements Callable<Integer> {
 
     private int showJson() throws InterruptedException {
         try (LeaderCalls leader = cluster.leader()) {
-            output.printIfJson(LockView.ask(leader, cluster.adminSecretIfAny(), name).json());
+            output.printIfJson(
+                    LockView.askWithStored(leader, cluster.adminSecretIfAny(), name).json());
         }
         return ExitCode.OK;
     }
 
     private int show(RaftLockClient.Builder builder) {
         try (RaftLockClient client = builder.requestTimeout(TIMEOUT).build()) {
+            cluster.checkEncryption(client);
             show(client, output.out());
         }
         return ExitCode.OK;
     }
 
     private int fail(RuntimeException why, int code) {
-        output.err().println("raft-lock: " + why.getMessage());
+        output.err().println("raft-lock: " + OneLine.of(String.valueOf(why.getMessage())));
         return code;
     }
 

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Sends requests to the leader, which any node names. For use by one thread. */
@@ -74,10 +75,29 @@ final class LeaderCalls implements AutoCloseable {
                 }
             } catch (CompletionException failure) {
                 search.failed(node, NoAnswerException.why(failure), sentNanos);
+                Optional<HostPort> encrypted = search.requiringTls();
+                if (encrypted.isPresent()) {
+                    throw TlsRequired.at(encrypted.get());
+                }
             }
             Thread.sleep(search.nextPause().toMillis());
         }
         throw new CommandException(ExitCode.NO_LEADER, search.failure());
+    }
+
+    /**
+     * Asks the node that served the last request, once, for what a command can do without. Returns
+     * empty if it does not answer so, as one of an older version.
+     */
+    <T extends Response> Optional<T> askForMore(Request request, Class<T> expected) {
+        return Optional.ofNullable(leader)
+                .map(
+                        node ->
+                                calls.sendToLeader(node, request, ANSWER_TIMEOUT)
+                                        .handle((answer, failure) -> answer)
+                                        .join())
+                .filter(expected::isInstance)
+                .map(expected::cast);
     }
 
     /** Sends the request. Before the first one, warns if the cluster ignores the credentials. */

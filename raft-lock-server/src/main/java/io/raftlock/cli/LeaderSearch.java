@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -84,6 +85,15 @@ final class LeaderSearch {
         obstacles.put(node, why);
         long now = System.nanoTime();
         retryNanos.put(node, now + Math.max(PAUSE.toNanos(), AVOIDANCE * (now - sentNanos)));
+    }
+
+    /** Returns a node that requires TLS, if all were asked and none has answered. */
+    Optional<HostPort> requiringTls() {
+        return retryNanos.keySet().containsAll(nodes)
+                ? nodes.stream()
+                        .filter(node -> TlsRequired.REASON.equals(obstacles.get(node)))
+                        .findFirst()
+                : Optional.empty();
     }
 
     Duration nextPause() {

@@ -3,19 +3,50 @@ package io.raftlock.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.json.LockJson;
+import io.raftlock.json.StoredJson;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.LockSummary;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.StoredSummary;
 import io.raftlock.server.config.PrintableText;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** One lock as the leader sees it at that time of the cluster clock. */
-record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
+/**
+ * One lock as the leader sees it at that time of the cluster clock.
+ *
+ * @param stored what is stored under its name, if that was asked for and nobody uses the lock
+ */
+record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
+    /** Like {@link #ask}, but tells a latch or a resized semaphore from a name that is unused. */
+    static LockView askWithStored(LeaderCalls leader, String secret, String text)
+            throws InterruptedException {
+        LockView view = ask(leader, secret, text);
+        if (!view.isFree()) {
+            return view;
+        }
+        // The list is sorted by name, so the entries of this very name come first.
+        Request first =
+                new Request.ListStored(secret, text, "", StoredSummary.Kind.values().length);
+        return leader.askForMore(first, Response.Stored.class).map(view::with).orElse(view);
+    }
+
+    private LockView with(Response.Stored page) {
+        List<StoredSummary> own =
+                page.entries().stream().filter(entry -> entry.name().equals(lock.name())).toList();
+        ObjectNode more = json.deepCopy();
+        own.forEach(
+                entry ->
+                        more.withArrayProperty("stored")
+                                .add(StoredJson.entry(entry, page.clockMillis())));
+        return new LockView(lock, clockMillis, more, own);
+    }
+
     static LockView ask(LeaderCalls leader, String secret, String text)
             throws InterruptedException {
         LockName name = new LockName(text);
@@ -24,7 +55,8 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
             return new LockView(
                     new LockSummary(name, LockMode.Kind.MUTEX, List.of(), 0, List.of(), 0),
                     0,
-                    LockJson.free(name));
+                    LockJson.free(name),
+                    List.of());
         }
         Response.LockDetails found = LeaderCalls.expect(answer, Response.LockDetails.class);
         return new LockView(
@@ -36,7 +68,8 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
                         found.waiters(),
                         found.waiterCount()),
                 found.clockMillis(),
-                LockJson.lock(name, found));
+                LockJson.lock(name, found),
+                List.of());
     }
 
     boolean isFree() {
@@ -59,7 +92,25 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json) {
     }
 
     private String state() {
-        return LockText.name(lock.name()) + " is " + LockJson.state(lock);
+        String state =
+                stored.isEmpty()
+                        ? LockJson.state(lock)
+                        : stored.stream()
+                                .map(LockView::describe)
+                                .collect(Collectors.joining(", and "));
+        return LockText.name(lock.name()) + " is " + state;
+    }
+
+    private static String describe(StoredSummary entry) {
+        return switch (entry.kind()) {
+            case LATCH ->
+                    entry.remaining() == 0
+                            ? "an open latch"
+                            : "a closed latch with %d of %d counts left"
+                                    .formatted(entry.remaining(), entry.count());
+            case SEMAPHORE -> "a free semaphore whose permits were resized to " + entry.count();
+            case RESERVATION -> "reserved";
+        };
     }
 
     /** Returns the state, the holders, and the waiters in the order of the queue. */

@@ -1,8 +1,11 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.OneLine;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.wire.PeerResolver;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,7 +14,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
 
 /** The program {@code raft-lock}. */
 @Command(
@@ -27,57 +33,79 @@ import java.util.Map;
             "  raft-lock run nightly -- ./report.sh  run a command under a lock",
             "  raft-lock run --help                  each command has examples"
         },
-        versionProvider = Main.Version.class,
-        subcommands = {
-            ServerCommand.class,
-            StatusCommand.class,
-            CheckCommand.class,
-            LocksCommand.class,
-            LockCommand.class,
-            HolderCommand.class,
-            WatchCommand.class,
-            GraphCommand.class,
-            SessionsCommand.class,
-            StoredCommand.class,
-            RunCommand.class,
-            ReleaseCommand.class,
-            EndSessionCommand.class,
-            DeleteCommand.class,
-            TransferCommand.class,
-            MembersCommand.class,
-            UsersCommand.class,
-            QuotasCommand.class,
-            BackupCommand.class,
-            InspectCommand.class,
-            RestoreCommand.class,
-            RecoverCommand.class,
-            CertsCommand.class,
-            CompletionCommand.class
-        })
+        versionProvider = Main.Version.class)
 public final class Main {
 
-    private static final String LOG_PROPERTY = "logback.configurationFile";
+    /** In the order of the help. */
+    private static final List<Class<?>> COMMANDS =
+            List.of(
+                    ServerCommand.class,
+                    StatusCommand.class,
+                    CheckCommand.class,
+                    LocksCommand.class,
+                    LockCommand.class,
+                    HolderCommand.class,
+                    WatchCommand.class,
+                    GraphCommand.class,
+                    SessionsCommand.class,
+                    StoredCommand.class,
+                    RunCommand.class,
+                    ReleaseCommand.class,
+                    EndSessionCommand.class,
+                    DeleteCommand.class,
+                    TransferCommand.class,
+                    MembersCommand.class,
+                    UsersCommand.class,
+                    QuotasCommand.class,
+                    BackupCommand.class,
+                    InspectCommand.class,
+                    RestoreCommand.class,
+                    RecoverCommand.class,
+                    CertsCommand.class,
+                    CompletionCommand.class);
 
     private Main() {}
 
     public static void main(String[] args) {
-        if (!isCommand("server", args) && System.getProperty(LOG_PROPERTY) == null) {
-            System.setProperty(LOG_PROPERTY, "io/raftlock/cli/logback.xml");
+        if (!isCommand("server", args)) {
+            setUpForCommand();
         }
         PeerResolver.forgetSoon();
         System.exit(commandLine(System.getenv(), args).execute(args));
     }
 
+    /** Spares a short-lived process the start of what only a node needs. */
+    static void setUpForCommand() {
+        CommandLog.install();
+        Properties properties = System.getProperties();
+        // For the ids of its channels Netty would search the network interfaces, and warn of none.
+        properties.putIfAbsent("io.netty.machineId", "00:00:00:00:00:00");
+        properties.putIfAbsent("io.netty.processId", "0");
+        properties.putIfAbsent("io.netty.allocator.type", "unpooled");
+        properties.putIfAbsent("io.netty.leakDetection.level", "disabled");
+    }
+
     /** Returns the program, set up to execute these arguments. */
     static CommandLine commandLine(Map<String, String> environment, String... args) {
-        CommandLine program =
-                new CommandLine(new Main(), new Factory(environment))
-                        .setExecutionExceptionHandler(Main::report)
-                        .setParameterExceptionHandler(Main::reportUsage)
-                        // In "run x -- curl -d @file", the file is for curl to read.
-                        .setExpandAtFiles(!isCommand("run", args));
+        CommandLine program = new CommandLine(new Main(), new Factory(environment));
+        commandsFor(args).forEach(program::addSubcommand);
+        program.setExecutionExceptionHandler(Main::report)
+                .setParameterExceptionHandler(Main::reportUsage)
+                // In "run x -- curl -d @file", the file is for curl to read.
+                .setExpandAtFiles(!isCommand("run", args));
         layOutHelp(program);
         return program;
+    }
+
+    /** Returns only the command that is named, if that will do: each takes time to set up. */
+    private static List<Class<?>> commandsFor(String[] args) {
+        for (Class<?> command : COMMANDS) {
+            if (command != CompletionCommand.class
+                    && isCommand(command.getAnnotation(Command.class).name(), args)) {
+                return List.of(command);
+            }
+        }
+        return COMMANDS;
     }
 
     private static boolean isCommand(String name, String[] args) {
@@ -114,12 +142,17 @@ public final class Main {
             return ExitCode.CANNOT_START;
         }
         if (failure instanceof CommandException cannot) {
-            command.getErr().println("raft-lock: " + cannot.getMessage());
+            command.getErr().println("raft-lock: " + printable(cannot.getMessage()));
             return cannot.exitCode();
         }
         command.getErr().println("raft-lock: internal error");
         failure.printStackTrace(command.getErr());
         return ExitCode.FATAL;
+    }
+
+    /** A refusal may repeat names that clients have chosen. */
+    private static String printable(@Nullable String message) {
+        return String.valueOf(message).lines().map(OneLine::of).collect(Collectors.joining("\n"));
     }
 
     /** Makes commands and their options. */

@@ -265,6 +265,9 @@ final class NodeCalls implements AutoCloseable {
             } else if (frame.response() instanceof Response.Refused refused
                     && refused.code() == ErrorCode.DENIED) {
                 answer.complete(refused);
+            } else if (frame.response() instanceof Response.Refused refused
+                    && TlsRequired.isReasonOf(refused)) {
+                answer.completeExceptionally(new TlsRequired());
             } else if (frame.response() instanceof Response.Refused refused) {
                 fail(refused.code() + " " + refused.message());
             } else if (!frame.isPush()) {

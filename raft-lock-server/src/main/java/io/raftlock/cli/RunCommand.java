@@ -1,17 +1,21 @@
 package io.raftlock.cli;
 
+import io.raftlock.cli.run.JobControl;
 import io.raftlock.cli.run.LockedRun;
 import io.raftlock.cli.run.RunListener;
+import io.raftlock.cli.run.Wanted;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.RefusalCode;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.DurationText;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,7 +40,8 @@ import java.util.concurrent.Callable;
         customSynopsis = "raft-lock run [OPTIONS] LOCK -- COMMAND...",
         footer = {
             "  raft-lock run deploy --wait 10m -- ./deploy.sh production",
-            "  raft-lock run nightly --wait 0s --min-hold 5m -- ./report.sh",
+            "  raft-lock run nightly -n -q -E 0 --min-hold 5m -- ./report.sh",
+            "  raft-lock run exports --permits 3 -- ./export.sh",
             "  raft-lock run orders -- sh -c './store --token $RAFT_LOCK_TOKEN'"
         },
         mixinStandardHelpOptions = true)
@@ -46,6 +51,8 @@ final class RunCommand implements Callable<Integer> {
 
     /** A tenth of it is left for processes to die. */
     private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
+
+    private static final int MAX_EXIT_CODE = 255;
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -66,11 +73,29 @@ final class RunCommand implements Callable<Integer> {
     private List<String> command = List.of();
 
     @Option(
-            names = "--wait",
+            names = {"-w", "--wait"},
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
             description = "How long to wait for the lock; 0s for not at all. Default: no limit.")
     private @Nullable Duration wait;
+
+    @Option(
+            names = {"-n", "--nonblock"},
+            description = "Do not wait; the same as --wait 0s.")
+    private boolean isNonblocking;
+
+    @Option(
+            names = {"-E", "--conflict-exit-code"},
+            paramLabel = "CODE",
+            description = "Exit code if the lock is taken (default: 75). Not for an outage.")
+    private int conflictCode = ExitCode.NOT_ACQUIRED;
+
+    @Option(
+            names = {"-q", "--quiet"},
+            description = "Do not report that the lock is taken. Failures are still reported.")
+    private boolean isQuiet;
+
+    @ArgGroup private RunMode mode = new RunMode();
 
     @Option(
             names = "--ttl",
@@ -100,16 +125,15 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
         check(line.getParseResult().originalArgs());
-        RunListener report = new RunReport(name, json, line.getErr());
-        try (RaftLockClient client =
-                Objects.requireNonNull(cluster)
-                        .client()
-                        .clientName("raft-lock run")
-                        .sessionTtl(ttl)
-                        .requestTimeout(SEARCH_LIMIT)
-                        .build()) {
-            return new LockedRun(client.lock(name), options(), ttl, report).run(command, wait);
-        } catch (LockRefusedException | IllegalArgumentException wrong) {
+        RunListener report = new RunReport(name, json, isQuiet, line.getErr());
+        try (JobControl control = JobControl.open()) {
+            if (!control.keepsArguments()) {
+                command.forEach(LockNameConverter::requireDecoded);
+            }
+            return run(Objects.requireNonNull(cluster), control, report);
+        } catch (LockRefusedException refused) {
+            throw new CommandException(ExitCode.CANNOT_START, explain(refused));
+        } catch (IllegalArgumentException wrong) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
         } catch (LockException unavailable) {
             throw new CommandException(
@@ -120,6 +144,28 @@ final class RunCommand implements Callable<Integer> {
                     "cannot run a command (%s): that takes Linux, with bash and setsid on the PATH"
                             .formatted(failure.getMessage()));
         }
+    }
+
+    private int run(Cluster nodes, JobControl control, RunListener report)
+            throws IOException, InterruptedException {
+        try (RaftLockClient client =
+                nodes.client()
+                        .clientName("raft-lock run")
+                        .sessionTtl(ttl)
+                        .requestTimeout(SEARCH_LIMIT)
+                        .build()) {
+            Wanted lock = mode.of(client, name, options());
+            nodes.checkEncryption(client);
+            return new LockedRun(lock, ttl, conflictCode, control, report)
+                    .run(command, isNonblocking ? Duration.ZERO : wait);
+        }
+    }
+
+    private static String explain(LockRefusedException refused) {
+        return refused.getMessage()
+                + (refused.code() == RefusalCode.WRONG_KIND
+                        ? " (all commands on one name need the same --permits, or each of them --shared or --exclusive)"
+                        : "");
     }
 
     private void check(List<String> typed) {
@@ -137,7 +183,16 @@ final class RunCommand implements Callable<Integer> {
                             .formatted(
                                     DurationText.format(ttl), DurationText.format(SHORTEST_TTL)));
         }
-        command.forEach(LockNameConverter::requireDecoded);
+        if (conflictCode < 0 || conflictCode > MAX_EXIT_CODE) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--conflict-exit-code: found %d, expected 0 to %d"
+                            .formatted(conflictCode, MAX_EXIT_CODE));
+        }
+        if (isNonblocking && wait != null) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START, "--nonblock and --wait contradict each other: give one");
+        }
     }
 
     private AcquireOptions options() {

@@ -9,11 +9,16 @@ import io.raftlock.server.config.PrintableText;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 
-/** Reports on a command under a lock: every event to programs, and only trouble to people. */
-record RunReport(String lock, boolean isJson, PrintWriter err) implements RunListener {
+/**
+ * Reports on a command under a lock: every event to programs, and only trouble to people.
+ *
+ * @param isQuiet whether a lock that is taken is no trouble
+ */
+record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
+        implements RunListener {
     @Override
     public void waiting() {
-        say("waiting for " + PrintableText.quoted(lock));
+        sayUnlessQuiet("waiting for " + PrintableText.quoted(lock));
         event("waiting", json -> {});
     }
 
@@ -32,7 +37,7 @@ record RunReport(String lock, boolean isJson, PrintWriter err) implements RunLis
 
     @Override
     public void notAcquired() {
-        say(
+        sayUnlessQuiet(
                 "the command was not run, as %s is taken: \"raft-lock lock\" shows by whom"
                         .formatted(PrintableText.quoted(lock)));
         event("not-acquired", json -> {});
@@ -41,6 +46,17 @@ record RunReport(String lock, boolean isJson, PrintWriter err) implements RunLis
     @Override
     public void ended(int exitCode) {
         event("ended", json -> json.put("exitCode", exitCode));
+    }
+
+    @Override
+    public void abandoned(String why) {
+        err.println("raft-lock: the command was not run: " + why);
+    }
+
+    private void sayUnlessQuiet(String sentence) {
+        if (!isQuiet) {
+            say(sentence);
+        }
     }
 
     private void say(String sentence) {

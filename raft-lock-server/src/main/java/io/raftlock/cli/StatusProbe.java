@@ -30,9 +30,18 @@ final class StatusProbe implements AutoCloseable {
     /**
      * Asks the nodes, and then the members that they name and that were not asked yet: the caller
      * may know the members of some time ago. Takes two seconds for each round at most.
+     *
+     * @throws CommandException if none answers, and one of them requires TLS
      */
     StatusReport ask(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
+        if (report.up().isEmpty()) {
+            for (Answer node : report.answers()) {
+                if (node instanceof Answer.Down down && down.why().equals(TlsRequired.REASON)) {
+                    throw TlsRequired.at(down.endpoint().address());
+                }
+            }
+        }
         List<Endpoint> unasked = report.unasked();
         while (!unasked.isEmpty()) {
             report = report.with(askAll(unasked));

@@ -6,6 +6,7 @@ import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.AdminSecret;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.config.SecretText;
 import io.raftlock.server.config.ServerConfig.Tls;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
@@ -27,9 +28,15 @@ import java.util.Optional;
 
 /** The options that name the nodes to ask, and how to connect to them. */
 final class Targets {
+    static final String CA_VARIABLE = "RAFT_LOCK_CA";
+    private static final String CERT_VARIABLE = "RAFT_LOCK_CERT";
+    private static final String KEY_VARIABLE = "RAFT_LOCK_KEY";
     private static final String SECRET_VARIABLE = "RAFT_LOCK_ADMIN_SECRET";
 
     private final Map<String, String> environment;
+
+    /** Read once, as its file may be a pipe. */
+    private @Nullable Login login;
 
     @ArgGroup private @Nullable Nodes nodes;
 
@@ -37,20 +44,22 @@ final class Targets {
             names = "--ca",
             paramLabel = "FILE",
             description =
-                    "Connect with TLS, and trust the authorities in this PEM file. Default: as"
-                            + " \"tls\" in the configuration says.")
+                    "Connect with TLS, and trust the authorities in this PEM file. Default:"
+                            + " RAFT_LOCK_CA, else as \"tls\" in the configuration says.")
     private @Nullable Path authority;
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
-            description = "PEM file with the certificate to show. Needs --key.")
+            description =
+                    "PEM file with the certificate to show. Needs --key. Default: RAFT_LOCK_CERT.")
     private @Nullable Path certificate;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "PEM file with the private key of the certificate.")
+            description =
+                    "PEM file with the private key of the certificate. Default: RAFT_LOCK_KEY.")
     private @Nullable Path key;
 
     Targets(Map<String, String> environment) {
@@ -99,31 +108,65 @@ final class Targets {
      * certificate names too.
      */
     String adminSecret(@Nullable UserOptions user) {
-        return user == null && certificate == null ? adminSecret() : "";
+        return isAnonymous(user) ? adminSecret() : "";
+    }
+
+    private boolean isAnonymous(@Nullable UserOptions user) {
+        return login(user) == null && certificate() == null;
+    }
+
+    /** Returns as whom to ask, or null for nobody in particular. */
+    @Nullable Login login(@Nullable UserOptions user) {
+        // A certificate among the options says who asks, whatever user the environment names.
+        if (login == null && (user != null || certificate == null)) {
+            login = (user == null ? new UserOptions() : user).login(this::variable).orElse(null);
+        }
+        return login;
+    }
+
+    /** An empty variable is like none, so that a single command can do without it. */
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+    }
+
+    private @Nullable Path file(@Nullable Path option, String variable) {
+        return option != null ? option : variable(variable).map(Path::of).orElse(null);
+    }
+
+    private @Nullable Path authority() {
+        return file(authority, CA_VARIABLE);
+    }
+
+    private @Nullable Path certificate() {
+        return file(certificate, CERT_VARIABLE);
     }
 
     /** Returns new connections to the nodes, for what everybody may ask. */
     NodeCalls calls() {
-        return calls(null);
+        return callsAs(null);
     }
 
     /** Returns new connections to the nodes, on which that user asks. */
     NodeCalls calls(@Nullable UserOptions user) {
-        Login login = UserOptions.loginOf(user);
+        return callsAs(login(user));
+    }
+
+    private NodeCalls callsAs(@Nullable Login caller) {
         if (!isEncrypted()) {
-            return new NodeCalls(login, null, false, false);
+            return new NodeCalls(caller, null, false, false);
         }
         Path trusted = trusted();
+        Path shown = certificate();
         try {
             return new NodeCalls(
-                    login,
+                    caller,
                     new TlsClient(
                             trusted == null
                                     ? PeerTrust.ofPlatform()
                                     : PeerTrust.of(new PemFile(trusted).certificates()),
-                            certificate == null ? null : Identity.read(certificate, requiredKey())),
+                            shown == null ? null : Identity.read(shown, requiredKey())),
                     isTlsOptional(),
-                    certificate != null);
+                    shown != null);
         } catch (IllegalArgumentException wrong) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
         }
@@ -135,14 +178,14 @@ final class Targets {
             return Optional.empty();
         }
         Path trusted = trusted();
+        Path shown = certificate();
         TlsOptions options = TlsOptions.defaults();
         options = trusted == null ? options : options.authority(trusted);
-        return Optional.of(
-                certificate == null ? options : options.certificate(certificate, requiredKey()));
+        return Optional.of(shown == null ? options : options.certificate(shown, requiredKey()));
     }
 
-    private boolean isEncrypted() {
-        return authority != null || certificate != null || configuredTls().isPresent();
+    boolean isEncrypted() {
+        return authority() != null || certificate() != null || configuredTls().isPresent();
     }
 
     /** Whether nodes may be asked without TLS if they do not speak it yet. */
@@ -151,20 +194,22 @@ final class Targets {
     }
 
     private @Nullable Path trusted() {
-        return authority == null ? configuredTls().map(Tls::authority).orElse(null) : authority;
+        Path named = authority();
+        return named == null ? configuredTls().map(Tls::authority).orElse(null) : named;
     }
 
     private Optional<Tls> configuredTls() {
-
         return config().flatMap(found -> ConfigLoader.loadTls(found.file()));
     }
 
     private Path requiredKey() {
-        if (key == null) {
+        Path named = file(key, KEY_VARIABLE);
+        if (named == null) {
             throw new CommandException(
-                    ExitCode.CANNOT_START, "--cert needs --key, the file with its private key");
+                    ExitCode.CANNOT_START,
+                    "--cert needs --key or RAFT_LOCK_KEY, the file with its private key");
         }
-        return key;
+        return named;
     }
 
     /**
@@ -180,13 +225,13 @@ final class Targets {
      * Returns the secret if there is one at hand, for requests that not all clusters ask it for.
      */
     String adminSecretIfAny(@Nullable UserOptions user) {
-        return user == null && certificate == null ? findSecret().orElse("") : "";
+        return isAnonymous(user) ? findSecret().orElse("") : "";
     }
 
     private Optional<String> findSecret() {
         return config().flatMap(found -> ConfigLoader.loadAdminSecret(found.file()))
                 .map(AdminSecret::value)
-                .or(() -> Optional.ofNullable(environment.get(SECRET_VARIABLE)));
+                .or(() -> variable(SECRET_VARIABLE).map(SecretText::strip));
     }
 
     private CommandException noSecret() {

@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import io.raftlock.protocol.Login;
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.SecretText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,35 +11,55 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** The options that say as which user to ask. */
 final class UserOptions {
+    private static final String USER_VARIABLE = "RAFT_LOCK_USER";
+    private static final String FILE_VARIABLE = "RAFT_LOCK_SECRET_FILE";
+
     @Option(
             names = "--user",
-            required = true,
             paramLabel = "NAME",
-            description = "Ask as this user of the cluster, instead of with the admin-secret.")
-    private String name = "";
+            description =
+                    "Ask as this user of the cluster, instead of with the admin-secret. Default: RAFT_LOCK_USER.")
+    private @Nullable String name;
 
     @Option(
             names = "--secret-file",
-            required = true,
             paramLabel = "FILE",
-            description = "File with the secret of the user.")
+            description = "File with the secret of the user. Default: RAFT_LOCK_SECRET_FILE.")
     private @Nullable Path secretFile;
 
     /**
-     * Returns name and secret.
+     * Returns name and secret, or empty for nobody in particular.
      *
-     * @throws CommandException if the file has no secret
+     * @param variables returns the value of an environment variable
+     * @throws CommandException if only one of them is given, or the file has no secret
      */
-    Login login() {
-        Path file = Objects.requireNonNull(secretFile);
+    Optional<Login> login(Function<String, Optional<String>> variables) {
+        Optional<String> user = Optional.ofNullable(name).or(() -> variables.apply(USER_VARIABLE));
+        Optional<Path> file =
+                Optional.ofNullable(secretFile)
+                        .or(() -> variables.apply(FILE_VARIABLE).map(Path::of));
+        if (user.isPresent() != file.isPresent()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    user.isPresent()
+                            ? "the user \"%s\" needs a secret: give --secret-file FILE or set %s"
+                                    .formatted(user.get(), FILE_VARIABLE)
+                            : "the secret in %s needs a user: give --user NAME or set %s"
+                                    .formatted(file.get(), USER_VARIABLE));
+        }
+        return user.map(found -> read(found, file.orElseThrow()));
+    }
+
+    private static Login read(String user, Path file) {
         try {
-            String secret = Files.readString(file).strip();
+            String secret = SecretText.strip(Files.readString(file));
             if (!secret.isEmpty() && secret.lines().count() == 1) {
-                return new Login(name, secret);
+                return new Login(user, secret);
             }
         } catch (IOException unreadable) {
             throw new CommandException(
@@ -48,11 +69,6 @@ final class UserOptions {
         }
         throw new CommandException(
                 ExitCode.CANNOT_START,
-                "%s has to contain one line, the secret of \"%s\"".formatted(file, name));
-    }
-
-    /** Returns as whom to ask, or null for nobody in particular. */
-    static @Nullable Login loginOf(@Nullable UserOptions options) {
-        return options == null ? null : options.login();
+                "%s has to contain one line, the secret of \"%s\"".formatted(file, user));
     }
 }

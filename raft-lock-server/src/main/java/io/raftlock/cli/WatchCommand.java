@@ -50,7 +50,7 @@ final class WatchCommand extends LeaderCommand {
                                     DurationText.format(SHORTEST_INTERVAL)));
         }
         String secret = cluster.adminSecretIfAny();
-        LockView view = LockView.ask(leader, secret, name);
+        LockView view = LockView.askWithStored(leader, secret, name);
         while (true) {
             String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
             output.out()
@@ -74,8 +74,8 @@ final class WatchCommand extends LeaderCommand {
         while (true) {
             Thread.sleep(interval.toMillis());
             try {
-                LockView now = LockView.ask(leader, secret, name);
-                if (!now.lock().equals(shown.lock())) {
+                LockView now = LockView.askWithStored(leader, secret, name);
+                if (!now.lock().equals(shown.lock()) || !now.stored().equals(shown.stored())) {
                     return now;
                 }
             } catch (CommandException failure) {

@@ -1,13 +1,13 @@
 package io.raftlock.cli.run;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -18,15 +18,17 @@ final class Job {
     /** Waits for the watchdog's word, so the command never runs unguarded, and ends without it. */
     private static final String GATE = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
-    // Fields of /proc/PID/stat, counted from behind the name.
-    private static final int STATE = 0;
-    private static final int SESSION = 3;
-    private static final int THREADS = 17;
+    private final long id;
+    private final Runnable killCommand;
+    private final CompletableFuture<Integer> exitCode;
 
-    private final Process command;
-
-    private Job(Process command) {
-        this.command = command;
+    /**
+     * @param id of the command's process, and so of the session
+     */
+    Job(long id, Runnable killCommand, CompletableFuture<Integer> exitCode) {
+        this.id = id;
+        this.killCommand = killCommand;
+        this.exitCode = exitCode;
     }
 
     /**
@@ -40,7 +42,11 @@ final class Job {
                 Stream.concat(Stream.of(gate.toString()), command.stream()).toList();
         ProcessBuilder builder = inNewSession(GATE, "raft-lock", arguments).inheritIO();
         builder.environment().putAll(variables);
-        return new Job(builder.start());
+        Process process = builder.start();
+        return new Job(
+                process.pid(),
+                process::destroyForcibly,
+                process.onExit().thenApply(Process::exitValue));
     }
 
     /** Returns a shell that reads no start-up files, and whose id is that of its session. */
@@ -52,16 +58,16 @@ final class Job {
     }
 
     long id() {
-        return command.pid();
+        return id;
     }
 
     boolean hasCommandEnded() {
-        return !command.isAlive();
+        return exitCode.isDone();
     }
 
     /** Returns that of the command; 128 and the number of the signal if one has ended it. */
-    int exitCode() throws InterruptedException {
-        return command.waitFor();
+    int exitCode() {
+        return exitCode.join();
     }
 
     boolean hasEnded() throws IOException {
@@ -70,7 +76,7 @@ final class Job {
 
     /** Sends SIGKILL to each process. One that is forked meanwhile takes another call. */
     void kill() throws IOException {
-        command.destroyForcibly();
+        killCommand.run();
         processes().forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -78,24 +84,16 @@ final class Job {
         List<ProcessHandle> found = new ArrayList<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : all) {
-                if (isLivingMember(process)) {
-                    ProcessHandle.of(Long.parseLong(process.toFile().getName()))
-                            .ifPresent(found::add);
+                long pid = Long.parseLong(process.toFile().getName());
+                if (ProcessStat.of(pid).filter(this::isLivingMember).isPresent()) {
+                    ProcessHandle.of(pid).ifPresent(found::add);
                 }
             }
         }
         return found;
     }
 
-    private boolean isLivingMember(Path process) {
-        try {
-            String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-            return fields.length > THREADS
-                    && Long.parseLong(fields[SESSION]) == id()
-                    && (!fields[STATE].equals("Z") || Long.parseLong(fields[THREADS]) > 1);
-        } catch (IOException ended) {
-            return false;
-        }
+    private boolean isLivingMember(ProcessStat process) {
+        return process.session() == id && process.isAlive();
     }
 }

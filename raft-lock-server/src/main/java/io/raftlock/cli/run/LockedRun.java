@@ -1,7 +1,5 @@
 package io.raftlock.cli.run;
 
-import io.raftlock.client.AcquireOptions;
-import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.server.ExitCode;
 
@@ -18,11 +16,10 @@ import java.util.concurrent.CompletionException;
  * Acquires a lock and runs a command under it. The caller frees the lock by closing its client.
  *
  * @param ttl of the client's session
+ * @param conflictCode the exit code for a lock that is taken
  */
 public record LockedRun(
-        DistributedLock lock, AcquireOptions options, Duration ttl, RunListener listener) {
-    /** What shells add to the number of a signal. */
-    private static final int SIGNALLED = 128;
+        Wanted lock, Duration ttl, int conflictCode, JobControl control, RunListener listener) {
 
     /**
      * Returns the exit code for this process.
@@ -32,29 +29,54 @@ public record LockedRun(
      */
     public int run(List<String> command, @Nullable Duration wait)
             throws IOException, InterruptedException {
-        try (Signals signals = new Signals();
-                Watchdog watchdog = Watchdog.start()) {
+        control.catchSignals();
+        try (Watchdog watchdog = Watchdog.start()) {
             CompletableFuture<Optional<LockGrant>> acquire = acquire(wait);
-            do {
-                Optional<Signals.Caught> signal = signals.await(Supervisor.TICK);
-                if (signal.isPresent()) {
-                    return SIGNALLED + signal.get().number();
+            long runningNanos = System.nanoTime();
+            while (true) {
+                Optional<PassedSignal> signal =
+                        control.awaitSignal(Supervisor.TICK).filter(PassedSignal::isFatal);
+                JobControl.State state = control.state();
+                if (signal.isPresent() || state == JobControl.State.GONE) {
+                    return signal.map(PassedSignal::exitCode).orElse(PassedSignal.KILLED);
                 }
-            } while (!acquire.isDone() || acquire.join().filter(this::awaitsRenewal).isPresent());
-            Optional<LockGrant> grant = acquire.join().filter(LockGrant::isHeld);
-            if (grant.isEmpty()) {
-                listener.notAcquired();
-                return ExitCode.NOT_ACQUIRED;
+                if (state == JobControl.State.RUNNING) {
+                    runningNanos = System.nanoTime();
+                    if (acquire.isDone() && acquire.join().filter(this::awaitsRenewal).isEmpty()) {
+                        return run(command, acquire.join(), watchdog);
+                    }
+                } else if (System.nanoTime() - runningNanos > ttl.toNanos()) {
+                    return abandon("it was paused for longer than its TTL");
+                }
             }
-            return new Supervisor(grant.get(), ttl, watchdog, listener).run(command, signals);
         } catch (CompletionException failure) {
             throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
         }
     }
 
-    /** Tries first, so that a cluster that does not answer is not taken for a lock that is held. */
+    private int run(List<String> command, Optional<LockGrant> grant, Watchdog watchdog)
+            throws IOException, InterruptedException {
+        if (grant.isEmpty()) {
+            listener.notAcquired();
+            return conflictCode;
+        }
+        return grant.get().isHeld()
+                ? new Supervisor(grant.get(), ttl, watchdog, control, listener).run(command)
+                : abandon("the lock was lost before it could begin");
+    }
+
+    private int abandon(String why) {
+        listener.abandoned(why);
+        return ExitCode.UNAVAILABLE;
+    }
+
+    /**
+     * Tries before the wait and after it, so that a cluster that does not answer is not taken for a
+     * lock that is held: a try fails then, whereas a wait just ends.
+     */
     private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
-        return lock.tryAcquireAsync(Duration.ZERO, options)
+        return lock.within()
+                .apply(Duration.ZERO)
                 .thenCompose(
                         grant -> {
                             if (grant.isPresent() || Duration.ZERO.equals(wait)) {
@@ -62,9 +84,15 @@ public record LockedRun(
                             }
                             listener.waiting();
                             return wait == null
-                                    ? lock.acquireAsync(options).thenApply(Optional::of)
-                                    : lock.tryAcquireAsync(wait, options);
+                                    ? lock.withoutLimit().get().thenApply(Optional::of)
+                                    : lock.within().apply(wait).thenCompose(this::orLastTry);
                         });
+    }
+
+    private CompletableFuture<Optional<LockGrant>> orLastTry(Optional<LockGrant> grant) {
+        return grant.isPresent()
+                ? CompletableFuture.completedFuture(grant)
+                : lock.within().apply(Duration.ZERO);
     }
 
     /** After a failover, so little of the lease may be left that the job would be ended at once. */

@@ -16,6 +16,9 @@ public interface RunListener {
     /** The time to wait is over, and the command has not run. */
     void notAcquired();
 
+    /** The command has not run, for another reason than a lock that is taken. */
+    void abandoned(String why);
+
     /** The command has ended with that exit code, and so have all its processes. */
     void ended(int exitCode);
 }

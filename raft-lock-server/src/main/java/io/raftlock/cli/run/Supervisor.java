@@ -8,7 +8,6 @@ import io.raftlock.server.config.PrintableText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +24,7 @@ final class Supervisor {
     private final LockGrant grant;
     private final Duration ttl;
     private final Watchdog watchdog;
+    private final JobControl control;
     private final RunListener listener;
     private final CompletableFuture<LossReason> loss;
     private final CompletableFuture<String> request;
@@ -33,7 +33,13 @@ final class Supervisor {
     /** When what the command has left behind is killed. */
     private long leftoversCentis = Long.MAX_VALUE;
 
-    Supervisor(LockGrant grant, Duration ttl, Watchdog watchdog, RunListener listener) {
+    Supervisor(
+            LockGrant grant,
+            Duration ttl,
+            Watchdog watchdog,
+            JobControl control,
+            RunListener listener) {
+        this.control = control;
         this.grant = grant;
         this.ttl = ttl;
         this.watchdog = watchdog;
@@ -43,17 +49,12 @@ final class Supervisor {
     }
 
     /** Returns the exit code for this process. No process of the job is left by then. */
-    int run(List<String> command, Signals signals) throws IOException, InterruptedException {
+    int run(List<String> command) throws IOException, InterruptedException {
         Job job =
-                Job.prepare(
-                        watchdog.gate(),
-                        command,
-                        Map.of(
-                                "RAFT_LOCK_TOKEN", Long.toString(grant.token().value()),
-                                "RAFT_LOCK_NAME", grant.lockName()));
+                control.prepare(watchdog.gate(), command, grant.token().value(), grant.lockName());
         try {
             listener.started(grant.token(), job.id());
-            follow(job, signals);
+            follow(job);
         } finally {
             job.kill();
             watchdog.killJob();
@@ -68,14 +69,22 @@ final class Supervisor {
     }
 
     /** Returns when the job has ended, or has to be killed. */
-    private void follow(Job job, Signals signals) throws IOException, InterruptedException {
+    private void follow(Job job) throws IOException, InterruptedException {
         Deadlines sent = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
         watchdog.guard(job, sent);
         while (true) {
-            signals.await(TICK).ifPresent(signal -> watchdog.signal(signal.name()));
+            control.awaitSignal(TICK).ifPresent(signal -> watchdog.signal(signal.name()));
             // Read first: what ended while the lock is found to be safe has ended under it.
             boolean hasEnded = job.hasEnded();
             Deadlines next = sent.next(Deadlines.nowCentis(), grant.remaining(), ttl);
+            JobControl.State state = control.state();
+            if (state != JobControl.State.RUNNING && next.killCentis() > sent.killCentis()) {
+                // A "run" that is paused or killed renews nothing, whichever process was hit.
+                next = sent;
+            }
+            if (state == JobControl.State.GONE) {
+                watchdog.terminate();
+            }
             if (next.differFrom(sent)) {
                 watchdog.move(next);
                 sent = next;

@@ -1,0 +1,28 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.HostPort;
+
+/** A node has refused a connection because it is not encrypted. Asking again does not help. */
+final class TlsRequired extends RuntimeException {
+    static final String REASON = "requires TLS";
+
+    TlsRequired() {
+        super(REASON);
+    }
+
+    /** Returns the error for a command that no node has answered. */
+    static CommandException at(HostPort node) {
+        return new CommandException(
+                ExitCode.CANNOT_START,
+                "%s %s: name the cluster's CA certificate with --ca FILE or %s"
+                        .formatted(node, REASON, Targets.CA_VARIABLE));
+    }
+
+    /** Whether a node has refused the greeting for this reason, which has no code of its own. */
+    static boolean isReasonOf(Response.Refused refusal) {
+        return refusal.code() == ErrorCode.UNSUPPORTED_VERSION && refusal.message().contains("TLS");
+    }
+}

@@ -1,0 +1,29 @@
+package io.raftlock.cli.run;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.DistributedSemaphore;
+import io.raftlock.client.LockGrant;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What a command runs under, a lock or one permit, as the two ways to acquire it. */
+public record Wanted(
+        Function<Duration, CompletableFuture<Optional<LockGrant>>> within,
+        Supplier<CompletableFuture<LockGrant>> withoutLimit) {
+
+    public static Wanted lock(DistributedLock lock, AcquireOptions options) {
+        return new Wanted(
+                wait -> lock.tryAcquireAsync(wait, options), () -> lock.acquireAsync(options));
+    }
+
+    public static Wanted permit(DistributedSemaphore semaphore, AcquireOptions options) {
+        return new Wanted(
+                wait -> semaphore.tryAcquireAsync(1, wait, options),
+                () -> semaphore.acquireAsync(1, options));
+    }
+}

@@ -1,0 +1,160 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.client.Credentials;
+import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.config.ConfigLoader;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** How commands get at a node with TLS and users. */
+class CredentialVariablesTest {
+    @TempDir private static Path folder;
+    private static String address;
+    private static Path config;
+    private static RaftLockServer node;
+    private static String secret;
+
+    private final CapturedProgram program =
+            new CapturedProgram().with("RAFT_LOCK_ENDPOINTS", address);
+
+    @BeforeAll
+    static void start() throws Exception {
+        address = TestPorts.unusedAddress();
+        assertThat(
+                        new CapturedProgram()
+                                .run(
+                                        "certs",
+                                        "--out",
+                                        folder.toString(),
+                                        "n1=127.0.0.1",
+                                        "--client",
+                                        "shown"))
+                .isZero();
+        config =
+                Files.writeString(
+                        folder.resolve("node.yaml"),
+                        """
+                        node-id: n1
+                        data-dir: data
+                        admin-secret: only for tests
+                        members: [{id: n1, raft: "%s", client: "%s"}]
+                        tls: {certificate: n1.pem, key: n1.key, authority: ca.pem}
+                        """
+                                .formatted(TestPorts.unusedAddress(), address));
+        node =
+                RaftLockServer.start(
+                        ConfigLoader.load(config),
+                        (what, cause) -> {
+                            throw new AssertionError(what, cause);
+                        });
+        administer("status --wait 60s");
+        secret = administer("users add app");
+        administer("users grant app acquire app/");
+        administer("users add shown --certificate");
+        administer("users grant shown acquire shown/");
+    }
+
+    private static String administer(String command) {
+        CapturedProgram operator = new CapturedProgram().with("RAFT_LOCK_CONFIG", config);
+        assertThat(operator.run(command.split(" ", -1))).as(operator.err()).isZero();
+        return operator.out().strip();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private CapturedProgram trusting() {
+        return program.with("RAFT_LOCK_CA", folder.resolve("ca.pem"));
+    }
+
+    private static Path secretFile(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(folder, "app", ".secret"), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status",
+                "status --wait 1h",
+                "locks",
+                "holder x",
+                "members list",
+                "check n1",
+                "run x -q -E 0 -- true"
+            })
+    void aForgottenCaIsAMistakeAndNoOutage(String command) {
+        assertThat(program.start(command.split(" ", -1)).join()).isEqualTo(2);
+        assertThat(program.err().strip())
+                .isEqualTo(
+                        "raft-lock: %s requires TLS: name the cluster's CA certificate with --ca FILE or RAFT_LOCK_CA",
+                        address);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\r\n"})
+    void aLineEndIsNoPartOfASecret(String end) throws IOException {
+        trusting().with("RAFT_LOCK_ADMIN_SECRET", "only for tests" + end);
+        assertThat(program.run("users", "list")).as(program.err()).isZero();
+        program.with("RAFT_LOCK_USER", "app")
+                .with("RAFT_LOCK_SECRET_FILE", secretFile(secret + end));
+        assertThat(program.run("run", "app/1", "--", "true")).as(program.err()).isZero();
+        assertThat(new Credentials("app", secret + end).secret()).isEqualTo(secret);
+    }
+
+    @Test
+    void aCertificateComesFromVariablesToo() {
+        trusting()
+                .with("RAFT_LOCK_CERT", folder.resolve("shown.pem"))
+                .with("RAFT_LOCK_KEY", folder.resolve("shown.key"));
+        assertThat(program.run("run", "shown/1", "--", "true")).as(program.err()).isZero();
+    }
+
+    @Test
+    void optionsOverrideVariables() throws IOException {
+        program.with("RAFT_LOCK_CA", "none")
+                .with("RAFT_LOCK_USER", "nobody")
+                .with("RAFT_LOCK_SECRET_FILE", secretFile(secret));
+        String ca = "--ca=" + folder.resolve("ca.pem");
+        assertThat(program.run("run", "app/1", ca, "--user=app", "--", "true"))
+                .as(program.err())
+                .isZero();
+        String cert = "--cert=" + folder.resolve("shown.pem");
+        String key = "--key=" + folder.resolve("shown.key");
+        assertThat(program.run("run", "shown/1", ca, cert, key, "--", "true"))
+                .as(program.err())
+                .isZero();
+    }
+
+    @Test
+    void aUserWithoutASecretIsExplained() {
+        assertThat(trusting().with("RAFT_LOCK_USER", "app").run("locks")).isEqualTo(2);
+        assertThat(program.err()).contains("give --secret-file FILE or set RAFT_LOCK_SECRET_FILE");
+    }
+
+    @Test
+    void aNodeDoesNotTakeTheVariablesForMisspeltKeys() {
+        Set<String> names =
+                Set.of(
+                        "RAFT_LOCK_CA",
+                        "RAFT_LOCK_CERT",
+                        "RAFT_LOCK_KEY",
+                        "RAFT_LOCK_USER",
+                        "RAFT_LOCK_SECRET_FILE",
+                        "RAFT_LOCK_CACHE_DIR");
+        assertThat(ConfigLoader.of(config).misspelt(names)).isEmpty();
+    }
+}

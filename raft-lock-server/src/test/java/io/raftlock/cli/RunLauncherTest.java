@@ -1,0 +1,189 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.Patience;
+import io.raftlock.server.memory.MemoryNode;
+import io.raftlock.testkit.host.Await;
+import io.raftlock.testkit.host.Programs;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** {@code run} as users start it: through {@code scripts/raft-lock}. */
+class RunLauncherTest {
+    @TempDir private static Path folder;
+    private static MemoryNode node;
+    private static RaftLockClient other;
+    private static Installation installed;
+
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    @BeforeAll
+    static void install() throws IOException {
+        node = new MemoryNode();
+        other =
+                RaftLockClient.builder()
+                        .endpoints(node.address())
+                        .sessionTtl(Patience.LONG)
+                        .requestTimeout(Patience.LONG)
+                        .build();
+        installed = Installation.in(folder, node.address());
+    }
+
+    @AfterAll
+    static void stop() {
+        other.close();
+        node.close();
+    }
+
+    @AfterEach
+    void endProcesses() {
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private Process start(String arguments) throws IOException {
+        Process run =
+                installed
+                        .shell("exec setsid raft-lock run " + arguments)
+                        .redirectErrorStream(true)
+                        .start();
+        started.add(run.toHandle());
+        return run;
+    }
+
+    private static int exitCode(Process run) throws InterruptedException {
+        assertThat(run.waitFor(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
+        return run.exitValue();
+    }
+
+    private static String nextLine(Process run) {
+        return CompletableFuture.supplyAsync(
+                        () -> run.inputReader().lines().findFirst().orElse("the end"),
+                        task -> new Thread(task).start())
+                .orTimeout(Patience.SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private static void awaitWaiters(String lock, int count) {
+        Await.until(
+                "the queue",
+                Patience.LONG,
+                () -> other.describe(lock).orElseThrow().waiters() == count);
+    }
+
+    @Test
+    void theCommandInheritsWhatItWouldWithoutRun() {
+        String script =
+                """
+                trap '' HUP
+                export root=mine options=mine LC_ALL=C
+                show='grep -E "^Sig(Blk|Ign)" /proc/self/status; ls /proc/self/fd; ulimit -n; cat - "$0"
+                    read -r line <&5; echo "$line $root $options ${_JAVA_SR_SIGNUM-} $1"; exit 7'
+                try() {
+                    exec 5< <(printf 'first\\nsecond\\n')
+                    "$@" bash -c "$show" <(echo substituted) $'\\xc3\\xa4\\xff' <<<typed 11</dev/null
+                    echo "exit code $?, and left $(cat <&5)"
+                }
+                try env >plain
+                try raft-lock run inherits -- >locked
+                diff -a plain locked && tr -cd '[:print:]' <locked
+                """;
+        assertThat(installed.run(script))
+                .contains("typedsubstitutedfirst mine mine", "exit code 7, and left second");
+    }
+
+    @Test
+    void eachSignalReachesTheCommandOnceAndNothingElseIsPrinted() throws Exception {
+        List<String> signals =
+                List.of(
+                        "HUP", "INT", "QUIT", "ABRT", "USR1", "USR2", "ALRM", "TERM", "WINCH",
+                        "PWR");
+        String script =
+                "ulimit -c 0; exec 2>/dev/null; for s in %s; do trap \"echo $s\" $s; done; echo $$; while :; do (trap \"\" INT; sleep 0.05); done"
+                        .formatted(String.join(" ", signals));
+        Process run = start("signals --ttl 1m -- bash -c '" + script + "'");
+        long command = Long.parseLong(nextLine(run));
+        run.descendants().forEach(started::add);
+        for (String signal : signals) {
+            // To the whole process group, as a terminal does.
+            installed.run("kill -s %s -- -%d".formatted(signal, run.pid()));
+            assertThat(nextLine(run)).isEqualTo(signal);
+        }
+        Programs.signal(command, "KILL");
+        assertThat(nextLine(run)).isEqualTo("the end");
+        assertThat(exitCode(run)).isEqualTo(137);
+        assertThat(other.describe("signals")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QUIT, 131", "KILL, 137"})
+    void aSignalEndsTheWaitButANewWindowSizeDoesNot(String signal, int code) throws Exception {
+        try (LockGrant held = other.lock("queue").acquire()) {
+            Process run = start(held.lockName() + " --quiet --ttl 1h -- echo ran");
+            awaitWaiters("queue", 1);
+            run.descendants().forEach(started::add);
+            Programs.signal(run.pid(), "WINCH");
+            Programs.signal(run.pid(), signal);
+            assertThat(exitCode(run)).isEqualTo(code);
+            awaitWaiters("queue", 0);
+            Await.until(
+                    "the end of all",
+                    Patience.LONG,
+                    () -> started.stream().noneMatch(RunProcess::runs));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"front, KILL, 137", "front, STOP, 76", "JVM, KILL, 137", "reaper, KILL, 137"})
+    void theCommandEndsBeforeTheNextGrantWhicheverProcessIsHit(
+            String victim, String signal, int code) throws Exception {
+        String lock = victim + signal;
+        Process run = start(lock + " --ttl 4s -- sh -c 'trap \"\" TERM; echo $$; exec sleep 600'");
+        ProcessHandle command = ProcessHandle.of(Long.parseLong(nextLine(run))).orElseThrow();
+        run.descendants().forEach(started::add);
+        ProcessHandle reaper = command.parent().orElseThrow();
+        ProcessHandle hit =
+                switch (victim) {
+                    case "front" -> run.toHandle();
+                    case "reaper" -> reaper;
+                    default ->
+                            reaper.children()
+                                    .filter(each -> !each.equals(command))
+                                    .findFirst()
+                                    .orElseThrow();
+                };
+        CompletableFuture<Boolean> overlap =
+                other.lock(lock).acquireAsync().thenApply(grant -> RunProcess.runs(command));
+
+        Programs.signal(hit.pid(), signal);
+
+        assertThat(overlap.get(Patience.SECONDS, TimeUnit.SECONDS)).isFalse();
+        if (signal.equals("STOP")) {
+            Programs.signal(run.pid(), "CONT");
+        }
+        assertThat(exitCode(run)).isEqualTo(code);
+    }
+
+    @Test
+    void aCommandThatIsNotFoundAndAMistakeHaveTheirCodes() {
+        assertThat(
+                        installed.run(
+                                "raft-lock run x -- ./none 2>/dev/null; echo $?; raft-lock run x 2>/dev/null; echo $?"))
+                .isEqualTo("127\n2");
+    }
+}

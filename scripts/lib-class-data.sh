@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # It shares variables with lib.sh.
+# Finds the class-data archive for a command, and has a missing one written. An archive is code that
+# the JVM runs unchecked, so it is only taken from where no other user can have put it.
+
+# Archives of other installations and versions that are kept, at about 35 MB each.
+kept_archives=3
+
+# Whether only this user can write to the directory, and only this user or root can replace it.
+is_private() {
+    local path=$1 paths=() owner mode count=0
+    while [[ -n $path ]]; do
+        paths+=("$path")
+        path=${path%/*}
+    done
+    while read -r owner mode; do
+        if ((count++ == 0)); then
+            ((owner == EUID && (8#$mode & 8#22) == 0)) || return 1
+        else
+            # In a sticky directory such as /tmp, nobody can rename the entries of others.
+            (((owner == EUID || owner == 0) && ((8#$mode & 8#22) == 0 || 8#$mode & 8#1000))) || return 1
+        fi
+    done < <(stat -c '%u %a' "${paths[@]}" /)
+    ((count == ${#paths[@]} + 1))
+}
+
+# Writes an archive, detached from the caller: nobody waits for it, or for a descriptor that it has.
+write_archive() {
+    local cache=$1 archive=$2 file fd
+    # The marker keeps commands that start together from writing it too, and stays if that fails.
+    find "$cache" -maxdepth 1 -name 'commands-*.jsa.*' -mmin +60 -exec rm -rf {} + || true
+    mkdir "$archive.busy" || return 0
+    (
+        for file in /proc/self/fd/*; do
+            fd=${file##*/}
+            ((fd <= 2)) || exec {fd}>&-
+        done
+        cd /
+        # shellcheck disable=SC2016 # The new shell expands them.
+        JAVA_HOME=${java[0]%/bin/java} setsid -f nice bash -c '
+            cd "$2" && ls -t commands-*.jsa | tail -n "+$4" | xargs rm -f
+            "$1" "$3" && rmdir "$3.busy"' \
+            class-data "$scripts/class-data" "$cache" "$archive" $((kept_archives + 1))
+    ) </dev/null >/dev/null
+}
+
+# Sets archive to the file for that jar and the Java that was found. Fails if there is none yet.
+find_archive() {
+    local jar=$1 home=${java[0]%/bin/java} cache parent key
+    archive=$server_target/commands.jsa
+    [[ ! -f $archive ]] || return 0
+    cache=${RAFT_LOCK_CACHE_DIR:-${TMPDIR:-/tmp}/raft-lock-$EUID}
+    [[ $cache == /* && $OSTYPE == linux* ]] || return 1
+    [[ -d $cache ]] || mkdir -m 700 "$cache" || [[ -d $cache ]] || return 1
+    # Links are followed only above it: in /tmp, another user may have made one of that name.
+    cache=${cache%/}
+    parent=$(cd -P "${cache%/*}/" && pwd) || return 1
+    cache=${parent%/}/${cache##*/}
+    is_private "$cache" || return 1
+    # The JVM compares sizes and modification times, but reproducible builds all have the same time.
+    key=$(stat -L -c '%n %s %i %Z' "$home/lib/modules" "$jar" "$server_target"/lib/*.jar | cksum) || return 1
+    archive=$cache/commands-${key%% *}.jsa
+    [[ ! -f $archive || ! -O $archive ]] || return 0
+    write_archive "$cache" "$archive"
+    return 1
+}
