@@ -50,9 +50,13 @@
       <includes>
         <include>Dockerfile</include>
         <include>README.md</include>
+        <include>helm/**</include>
         <include>kubernetes/**</include>
         <include>systemd/**</include>
       </includes>
+      <excludes>
+        <exclude>helm/raft-lock/files/alerts.yml</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -66,6 +70,14 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
+  <files>
+    <!-- In the sources, the chart has a link to this file. -->
+    <file>
+      <source>../monitoring/alerts.yml</source>
+      <outputDirectory>helm/raft-lock/files</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
   <dependencySets>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>

@@ -23,19 +23,13 @@
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-apps</artifactId>
+      <artifactId>certmanager-model</artifactId>
       <version>${kubernetes-model.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-core</artifactId>
-      <version>${kubernetes-model.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-policy</artifactId>
+      <artifactId>openshift-model-monitoring</artifactId>
       <version>${kubernetes-model.version}</version>
       <scope>test</scope>
     </dependency>

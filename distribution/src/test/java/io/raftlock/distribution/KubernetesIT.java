@@ -3,213 +3,343 @@ package io.raftlock.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.HTTPGetAction;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.ServerProcess;
+import static java.util.stream.Collectors.joining;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.raftlock.testkit.host.Await;
+
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/**
- * Checks the manifests without an engine. A pod is a process with a loopback address of its own.
- */
+/** Runs the chart and the blocks of docs/kubernetes.md against a real API server. */
 class KubernetesIT {
-    private static final String NAME = "raft-lock";
-    private static final String NAMESPACE = "locks";
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
+    private static final String TEMPLATE =
+            "helm template raft-lock helm/raft-lock --set image.repository=$image ";
+    private static final String INSTALL = TEMPLATE.replace("template", "install");
+    private static final String VALIDATE =
+            "kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f ";
+    private static final String CLI = "kubectl exec raft-lock-0 -- raft-lock ";
+    private static final String SECRET = "kubectl get secret raft-lock -o jsonpath='{.data}'";
+    private static final String AWAIT_SETUP =
+            "kubectl wait job -l app.kubernetes.io/component=setup --for=condition=Complete --timeout=4m";
+    private static final String UIDS = " -o jsonpath='{.items[*].metadata.uid}'";
+    private static final String[] PODS = {"raft-lock-0", "raft-lock-1", "raft-lock-2"};
 
-    private final String text = Files.readString(Path.of("kubernetes/raft-lock.yaml"));
-    private final Manifests manifests = Manifests.parse(text);
-    private final StatefulSetSpec set = manifests.get(StatefulSet.class, NAME).getSpec();
-    private final Container container = set.getTemplate().getSpec().getContainers().get(0);
-    private final String network = Unpacked.ownNetwork();
-    private final List<ServerProcess> pods = new ArrayList<>();
+    private static ControlPlane api;
+    private static int namespaces;
+
+    private final List<Holder> holders = new ArrayList<>();
     @TempDir private Path folder;
+    private Namespace shell;
+    private Kubelet kubelet;
 
-    KubernetesIT() throws IOException {}
+    @BeforeAll
+    static void startControlPlane(@TempDir Path folder)
+            throws IOException, GeneralSecurityException {
+        Unpacked.assumeInstalled(
+                "helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager");
+        Unpacked.assumeInstalled("curl", "openssl", "flock");
+        api = new ControlPlane(folder);
+        api.start();
+    }
+
+    @AfterAll
+    static void stopControlPlane() {
+        if (api != null) {
+            api.close();
+        }
+    }
+
+    @BeforeEach
+    void createNamespace() throws IOException {
+        namespaces++;
+        shell = new Namespace(api, "locks-" + namespaces, folder);
+        kubelet = shell.kubelet();
+    }
 
     @AfterEach
-    void endPods() {
-        pods.forEach(ServerProcess::close);
+    void endProcesses() throws IOException {
+        holders.forEach(Holder::close);
+        shell.close();
     }
 
     @Test
-    void aMisspeltFieldWouldBeNoticed() {
-        assertThatThrownBy(() -> Manifests.parse(text.replace("preStop:", "prestop:")))
-                .hasMessageContaining("Unrecognized field \"prestop\"");
+    void theApiServerAcceptsTheChartWithEachSetOfValues() throws IOException {
+        for (String options :
+                List.of(
+                        "",
+                        "--set bootstrap=true,replicas=5,backup.enabled=true",
+                        "--set tls.certManager.enabled=true,serviceMonitor.enabled=true",
+                        "-f " + resource("all-values.yaml"))) {
+            shell.run("helm lint --strict helm/raft-lock --set image.repository=$image " + options);
+            shell.write("objects.json", render(options).builtIn());
+            shell.run(VALIDATE + "objects.json");
+        }
     }
 
     @Test
-    void theObjectsFitTogetherAndNoPodWaitsForAnotherToBeReady() {
-        Service headless = manifests.get(Service.class, set.getServiceName());
-        Map<String, String> labels = set.getTemplate().getMetadata().getLabels();
+    void theChartHasTheVersionOfTheProjectAndItsSelectorsMatchTheNodesAlone() throws IOException {
+        Manifests chart = render("--set backup.enabled=true");
+        JsonNode nodes = chart.get("StatefulSet", "raft-lock").path("spec");
+        JsonNode selector = nodes.at("/selector/matchLabels");
+        String label = "app.kubernetes.io/name";
 
-        assertThat(set.getPodManagementPolicy()).isEqualTo("Parallel");
-        assertThat(headless.getSpec().getClusterIP()).isEqualTo("None");
-        assertThat(headless.getSpec().getPublishNotReadyAddresses()).isTrue();
-        assertThat(set.getSelector().getMatchLabels()).isEqualTo(labels);
+        assertThat(nodes.findPath("image").asText())
+                .endsWith(":" + System.getProperty("raftlock.version"));
         assertThat(
-                        manifests
-                                .get(PodDisruptionBudget.class, NAME)
-                                .getSpec()
-                                .getSelector()
-                                .getMatchLabels())
-                .isEqualTo(labels);
-        for (Service service : List.of(headless, manifests.get(Service.class, "raft-lock-api"))) {
-            assertThat(service.getSpec().getSelector()).isEqualTo(labels);
-            assertThat(service.getSpec().getPorts())
-                    .allMatch(each -> each.getPort() == port(each.getName()));
-        }
+                        List.of(
+                                chart.get("Service", "raft-lock").at("/spec/selector"),
+                                chart.get("Service", "raft-lock-api").at("/spec/selector"),
+                                chart.get("PodDisruptionBudget", "raft-lock")
+                                        .at("/spec/selector/matchLabels")))
+                .containsOnly(selector);
+        assertThat(chart.get("CronJob", "raft-lock-backup").path("spec").findValues(label))
+                .isNotEmpty()
+                .doesNotContain(selector.path(label));
     }
 
     @Test
-    void podsThatStartBeforeTheirNamesResolveFormAClusterAndStopInOrder() throws IOException {
-        Unpacked.assumeInstalled("curl");
-        Unpacked archive = Unpacked.in(folder);
-        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
-        List<String> names = new ArrayList<>(Files.readAllLines(hosts));
-        for (int ordinal = 0; ordinal < set.getReplicas(); ordinal++) {
-            String pod = NAME + "-" + ordinal;
-            start(pod, address(ordinal), Image.build(archive, folder.resolve(pod)), hosts);
-            names.add(
-                    "%s %s.%s.%s.svc.cluster.local"
-                            .formatted(address(ordinal), pod, set.getServiceName(), NAMESPACE));
-        }
-        awaitProbes("503");
-        Files.write(hosts, names);
-        awaitProbes("200");
-
-        ServerProcess first = pods.get(0);
-        assertThat(status("raft-lock-api." + NAMESPACE, 0, "api", "/v1/cluster")).isEqualTo("200");
-        exec(first, container.getLifecycle().getPreStop().getExec().getCommand());
-        exec(first, List.of(NAME, "backup", folder.resolve("backup").toString()));
-        first.terminate();
-        assertThat(first.awaitExit(Unpacked.BOUND)).as(first.log()).isZero();
-        exec(pods.get(1), List.of(NAME, "run", "report", "--wait", "60s", "--", "true"));
+    void aMisspeltFieldOrAPrivilegedPodWouldBeNoticed() {
+        assertThat(shell.refusal(TEMPLATE + "| sed s/preStop:/prestop:/ |" + VALIDATE + "-"))
+                .contains("unknown field");
+        assertThat(
+                        shell.refusal(
+                                TEMPLATE
+                                        + "--set podSecurityContext.runAsNonRoot=false |"
+                                        + VALIDATE
+                                        + "-"))
+                .contains("would violate PodSecurity");
+        assertThatThrownBy(
+                        () -> render("--set tls.certManager.enabled=true | sed s/usages:/usage:/"))
+                .hasMessageContaining("Unrecognized field \"usage\"");
     }
 
-    private void start(String name, String address, Image image, Path hosts) throws IOException {
-        assertThat(image.environment().get("RAFT_LOCK_DATA_DIR"))
-                .startsWith(
-                        image.rooted(
-                                mount(
-                                        set.getVolumeClaimTemplates()
-                                                .get(0)
-                                                .getMetadata()
-                                                .getName())));
-        Path config = Files.createDirectories(Path.of(image.rooted(mount("config"))));
-        for (var file : manifests.get(ConfigMap.class, NAME).getData().entrySet()) {
-            Files.writeString(config.resolve(file.getKey()), file.getValue());
-        }
-        List<String> command = new ArrayList<>(image.entryPoint());
-        container.getArgs().forEach(argument -> command.add(image.rooted(argument)));
-        ServerProcess pod = new ServerProcess(name, onPath(command), image.root().resolve("log"));
-        Map<String, String> environment = pod.environment();
-        image.environment()
-                .forEach((key, value) -> environment.put(key, value.replace("0.0.0.0", address)));
-        container
-                .getEnv()
-                .forEach(each -> environment.put(each.getName(), valueOf(each, name, environment)));
-        environment.put("JAVA_HOME", Unpacked.JAVA_HOME);
-        environment.put("RAFT_LOCK_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
-        pods.add(pod);
-        pod.start();
+    @Test
+    void mistakesInTheValuesAreRefusedByName() {
+        Map.of(
+                        "replicas=4", "'/replicas': value must be one of 3, 5",
+                        "backup.enable=true", "'enable' not allowed",
+                        "config.bootstrap=true", "'bootstrap' not allowed",
+                        "backup.keep=0", "/backup/keep",
+                        "image.repository=", "image.repository is not set",
+                        "image.repository=locks:1", "move it to image.tag",
+                        "tls.existingSecret=a,tls.certManager.enabled=true", "choose one",
+                        "users[0].name=ops", "users authenticate with certificates",
+                        "tls.existingSecret=a,users[0].name=billing", "billing, would administer")
+                .forEach(
+                        (value, message) ->
+                                assertThat(shell.refusal(TEMPLATE + "--set '" + value + "'"))
+                                        .contains(message));
     }
 
-    private static String valueOf(EnvVar variable, String pod, Map<String, String> earlier) {
-        if (variable.getValue() != null) {
-            return REFERENCE
-                    .matcher(variable.getValue())
-                    .replaceAll(found -> earlier.get(found.group(1)));
-        }
-        if (variable.getValueFrom().getSecretKeyRef() != null) {
-            return "from-the-secret";
-        }
-        return Map.of("metadata.name", pod, "metadata.namespace", NAMESPACE)
-                .get(variable.getValueFrom().getFieldRef().getFieldPath());
+    @Test
+    void theRulesAreThoseOfTheProjectAndNoUserCertificateOpensTheRaftPort() throws IOException {
+        Manifests all = render("-f " + resource("all-values.yaml"));
+
+        assertThat(all.get("PrometheusRule", "locks").path("spec"))
+                .isEqualTo(Manifests.YAML.readTree(Path.of("../monitoring/alerts.yml").toFile()));
+        assertThat(all.get("Certificate", "locks-user-ops").at("/spec/usages").toString())
+                .contains("client auth")
+                .doesNotContain("server auth");
+        JsonNode nodes = all.get("Certificate", "locks").path("spec");
+        assertThat(nodes.path("usages").toString()).contains("server auth");
+        assertThat(nodes.path("dnsNames"))
+                .contains(all.get("ServiceMonitor", "locks").findPath("serverName"));
     }
 
-    private static void exec(ServerProcess pod, List<String> command) {
-        Programs.Result result =
-                Programs.run(Unpacked.BOUND, onPath(command), "", pod.environment());
-        assertThat(result.exitCode()).as(result.output()).isZero();
+    @Test
+    void thePlainManifestIsRenderedFromTheChartAndAppliesOverTheReleasedOne() throws IOException {
+        String script = Path.of("../scripts/render-manifest").toAbsolutePath().toString();
+        assertThat(shell.run("'" + script + "' 2>/dev/null"))
+                .as("run scripts/render-manifest >distribution/kubernetes/raft-lock.yaml")
+                .isEqualTo(Files.readString(Path.of("kubernetes/raft-lock.yaml")).strip());
+
+        shell.run("kubectl apply -f " + resource("released-manifest.yaml"));
+        assertThat(shell.run("kubectl apply --warnings-as-errors -f kubernetes/raft-lock.yaml"))
+                .contains("statefulset.apps/raft-lock configured");
     }
 
-    /** Has the program looked for on the pod's PATH, not on that of this JVM. */
-    private static List<String> onPath(List<String> command) {
-        return Stream.concat(Stream.of("env"), command.stream()).toList();
+    @Test
+    void thePlainManifestFormsAClusterOnlyOnceAndItsPodsStopInOrder() throws IOException {
+        kubelet.start();
+        shell.run(install("Without Helm"));
+
+        String api = "http://" + kubelet.address(PODS[0]) + ":7601/v1/cluster";
+        shell.run("curl -fsS -H 'Host: raft-lock-api.%s' %s".formatted(kubelet.namespace(), api));
+        shell.run("kubectl delete pod raft-lock-1; kubectl rollout status statefulset raft-lock");
+        assertThat(kubelet.hasStoppedInOrder("raft-lock-1")).as(kubelet::describe).isTrue();
+        assertNodesWaitAfterTheLossOfAllData();
     }
 
-    private void awaitProbes(String expected) {
-        HTTPGetAction probe = container.getReadinessProbe().getHttpGet();
-        for (ServerProcess pod : pods) {
-            int ordinal = pods.indexOf(pod);
+    @Test
+    void usersGetTheirRightsOverTlsAndAReinstallationCannotBootstrap() throws IOException {
+        kubelet.start();
+        shell.run(
+                """
+                bin/raft-lock certs --out tls node=$(echo raft-lock-{0,1,2}.raft-lock.%s.svc.cluster.local | tr ' ' ,)
+                kubectl create secret generic nodes --from-file=tls.crt=tls/node.pem \
+                    --from-file=tls.key=tls/node.key --from-file=ca.crt=tls/ca.pem
+                """
+                        .formatted(kubelet.namespace()));
+        shell.write(
+                "values.yaml",
+                """
+                bootstrap: true
+                tls: {existingSecret: nodes}
+                users:
+                  - {name: ops, rights: [{right: administer}]}
+                  - {name: billing, rights: [{right: acquire, prefix: "-o'rders $(DOMAIN)/"}]}
+                """);
+        shell.run(INSTALL + "-f values.yaml --wait --wait-for-jobs");
+
+        assertThat(shell.run(CLI + "users list"))
+                .containsPattern("ops +certificate +administer everything")
+                .contains("acquire \"-o'rders $(DOMAIN)/\"");
+        assertNodesWaitAfterTheLossOfAllData();
+
+        String secret = shell.run(SECRET);
+        shell.run("helm uninstall raft-lock");
+        assertThat(shell.refusal(INSTALL + "-f values.yaml")).contains("has run here before");
+        assertThat(shell.run(INSTALL)).contains("nodes with empty volumes wait");
+        assertThat(shell.run(SECRET)).isEqualTo(secret);
+    }
+
+    @Test
+    void scalingDownWithoutHooksLeavesNoDeadVoters() {
+        kubelet.start();
+        shell.run(INSTALL + "--set bootstrap=true,replicas=5 --wait");
+        assertVoters(5);
+
+        shell.run(
+                "helm upgrade raft-lock helm/raft-lock --reuse-values --set replicas=3 --no-hooks");
+        shell.run(AWAIT_SETUP);
+
+        assertVoters(3);
+    }
+
+    private void assertNodesWaitAfterTheLossOfAllData() throws IOException {
+        kubelet.wipeVolumes(PODS);
+        for (String pod : PODS) {
             Await.until(
-                    "the probe answers " + expected,
-                    Duration.ofMinutes(2),
-                    () -> {
-                        assertThat(pod.isRunning()).as(pod::log).isTrue();
-                        return status(
-                                        address(ordinal),
-                                        ordinal,
-                                        probe.getPort().getStrVal(),
-                                        probe.getPath())
-                                .equals(expected);
-                    });
+                    pod + " refuses to bootstrap",
+                    Unpacked.BOUND,
+                    () -> kubelet.log(pod).contains("finds no member of its cluster"));
         }
     }
 
-    private String status(String host, int ordinal, String port, String path) {
-        String url = "http://%s:%d%s".formatted(address(ordinal), port(port), path);
-        return Programs.attempt(
-                        List.of(
-                                "curl",
-                                "-sm10",
-                                "-o/dev/null",
-                                "-w%{http_code}",
-                                "--noproxy",
-                                "*",
-                                "-HHost: " + host,
-                                url))
-                .output();
+    /** One story, as each step needs a cluster. Each procedure is run a second time by mistake. */
+    @Test
+    void theProceduresKeepOneHolderAndRisingTokens() throws IOException {
+        kubelet.start();
+        shell.run(install("With Helm"));
+        String secret = shell.run(SECRET);
+        Holder first = hold();
+
+        scaleUpLoseAVolumeAndScaleDown();
+        repeatHarmlessly("A volume is lost");
+        backUp();
+        assertThat(shell.run(SECRET)).isEqualTo(secret);
+        first.assertHolds();
+        long firstToken = first.token();
+        assertThat(shell.run(CLI + "lock report")).contains(Long.toString(firstToken));
+
+        kubelet.loseVolumes("raft-lock-0", "raft-lock-2");
+        shell.run(procedure("A majority is lost"));
+        Holder second = hold();
+        long secondToken = second.token();
+        assertThat(secondToken).isGreaterThan(firstToken);
+        first.assertHasLost();
+        repeatHarmlessly("A majority is lost");
+        second.assertHolds();
+
+        kubelet.loseVolumes(PODS);
+        shell.run(
+                "while kubectl get sts raft-lock -o jsonpath='{.status.readyReplicas}' | grep .; do sleep 1; done");
+        shell.run(procedure("Restore a backup"));
+        Holder third = hold();
+        assertThat(third.token()).isGreaterThan(secondToken);
+        second.assertHasLost();
+        repeatHarmlessly("Restore a backup");
+        third.assertHolds();
     }
 
-    private String address(int ordinal) {
-        return network + (ordinal + 1);
+    private void scaleUpLoseAVolumeAndScaleDown() throws IOException {
+        String pods = "kubectl get pods raft-lock-0 raft-lock-2" + UIDS;
+        String before = shell.run(pods);
+
+        shell.run(procedure("Scale up"));
+        shell.run(AWAIT_SETUP);
+        assertVoters(5);
+
+        kubelet.loseVolumes("raft-lock-1");
+        assertThat(shell.refusal(procedure("Scale down").lines().limit(2).collect(joining("\n"))))
+                .contains("pre-upgrade hooks failed");
+        assertVoters(5);
+        shell.run(procedure("A volume is lost"));
+
+        shell.run(procedure("Scale down"));
+        assertVoters(3);
+        repeatHarmlessly("Scale down");
+        assertThat(shell.run(pods)).as("no pod has restarted").isEqualTo(before);
     }
 
-    private int port(String name) {
-        return container.getPorts().stream()
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .getContainerPort();
+    private void backUp() throws IOException {
+        Path backups = Files.createDirectories(kubelet.volume("raft-lock-backups").orElseThrow());
+        for (int second = 10; second < 58; second++) {
+            Files.createFile(backups.resolve("20200101T0000" + second + "Z.backup"));
+        }
+        shell.run(procedure("Copy a backup"));
+
+        assertThat(backups.resolve("20200101T000010Z.backup")).doesNotExist();
+        assertThat(backups.resolve("20200101T000011Z.backup")).exists();
     }
 
-    private String mount(String name) {
-        return container.getVolumeMounts().stream()
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .getMountPath();
+    /** Runs all lines, as an interactive shell does, whether they fail or not. */
+    private void repeatHarmlessly(String title) throws IOException {
+        String claims = shell.run("kubectl get pvc" + UIDS);
+        shell.run("set +e\n" + procedure(title));
+        assertThat(shell.run("kubectl get pvc" + UIDS)).isEqualTo(claims);
+        assertVoters(3);
+    }
+
+    private void assertVoters(int count) {
+        List<String> members = shell.run(CLI + "members list").lines().skip(1).toList();
+        assertThat(members).hasSize(count).allMatch(line -> line.endsWith("VOTER"));
+    }
+
+    private Holder hold() throws IOException {
+        Holder holder = new Holder(kubelet, folder);
+        holders.add(holder);
+        assertThat(holder.token()).isPositive();
+        return holder;
+    }
+
+    private Manifests render(String options) throws IOException {
+        return Manifests.parse(shell.run(TEMPLATE + options));
+    }
+
+    private static String resource(String name) {
+        return "'" + Path.of("src/test/resources", name).toAbsolutePath() + "'";
+    }
+
+    private static String install(String title) throws IOException {
+        return Section.onPage("kubernetes.md", "Install", title).script();
+    }
+
+    private static String procedure(String title) throws IOException {
+        return Section.onPage("kubernetes.md", "Procedures", title).script();
     }
 }

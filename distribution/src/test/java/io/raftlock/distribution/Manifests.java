@@ -6,34 +6,32 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.certmanager.api.model.v1.Issuer;
+import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Manifests as objects of the Kubernetes API. A field that the API does not have is an error. */
-record Manifests(List<HasMetadata> objects) {
-    private static final Map<String, Class<? extends HasMetadata>> KINDS =
-            Map.of(
-                    "v1 Service",
-                    Service.class,
-                    "v1 ConfigMap",
-                    ConfigMap.class,
-                    "apps/v1 StatefulSet",
-                    StatefulSet.class,
-                    "policy/v1 PodDisruptionBudget",
-                    PodDisruptionBudget.class);
-    private static final ObjectMapper YAML =
+/** Rendered objects. A field that a custom resource does not have is an error. */
+record Manifests(List<JsonNode> objects) {
+    static final ObjectMapper YAML =
             YAMLMapper.builder().annotationIntrospector(new Strict()).build();
+
+    private static final Map<String, Class<?>> CUSTOM =
+            Map.of(
+                    "cert-manager.io/v1 Certificate", Certificate.class,
+                    "cert-manager.io/v1 Issuer", Issuer.class,
+                    "monitoring.coreos.com/v1 ServiceMonitor", ServiceMonitor.class,
+                    "monitoring.coreos.com/v1 PrometheusRule", PrometheusRule.class);
 
     /** The models would collect unknown fields in a map. */
     private static final class Strict extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1;
+
         @Override
         public Boolean hasAnySetter(Annotated member) {
             return false;
@@ -41,23 +39,34 @@ record Manifests(List<HasMetadata> objects) {
     }
 
     static Manifests parse(String text) throws IOException {
-        List<HasMetadata> objects = new ArrayList<>();
-        for (JsonNode each : YAML.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll()) {
-            objects.add(
-                    YAML.treeToValue(
-                            each,
-                            KINDS.get(
-                                    each.path("apiVersion").asText()
-                                            + " "
-                                            + each.path("kind").asText())));
+        List<JsonNode> objects =
+                YAML.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll().stream()
+                        .filter(JsonNode::isObject)
+                        .toList();
+        for (JsonNode each : objects) {
+            if (CUSTOM.containsKey(type(each))) {
+                YAML.treeToValue(each, CUSTOM.get(type(each)));
+            }
         }
         return new Manifests(objects);
     }
 
-    <T extends HasMetadata> T get(Class<T> kind, String name) {
+    private static String type(JsonNode object) {
+        return object.path("apiVersion").asText() + " " + object.path("kind").asText();
+    }
+
+    /** Returns the objects that an API server knows without custom resource definitions. */
+    String builtIn() {
         return objects.stream()
-                .filter(each -> kind.isInstance(each) && each.getMetadata().getName().equals(name))
-                .map(kind::cast)
+                .filter(each -> !CUSTOM.containsKey(type(each)))
+                .map(JsonNode::toString)
+                .collect(Collectors.joining("\n"));
+    }
+
+    JsonNode get(String kind, String name) {
+        return objects.stream()
+                .filter(each -> each.path("kind").asText().equals(kind))
+                .filter(each -> each.at("/metadata/name").asText().equals(name))
                 .findFirst()
                 .orElseThrow();
     }

@@ -7,13 +7,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A section of the page on operations, with its blocks for the shell. */
+/** A section of a page of the manual, with its blocks for the shell. */
 record Section(String title, List<String> blocks) {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
-    /** Returns the sections of a chapter that have blocks. */
+    /** Returns the sections that have blocks, of a chapter of the page on operations. */
     static List<Section> of(String chapter) throws IOException {
-        String page = Files.readString(Path.of("../docs/operations.md"));
+        return onPage("operations.md", chapter);
+    }
+
+    private static List<Section> onPage(String name, String chapter) throws IOException {
+        String page = Files.readString(Path.of("../docs", name));
         int start = page.indexOf("\n## " + chapter);
         return Stream.of(page.substring(start, page.indexOf("\n## ", start + 1)).split("\n### "))
                 .map(text -> new Section(text.lines().findFirst().orElse(""), blocks(text)))
@@ -22,7 +26,11 @@ record Section(String title, List<String> blocks) {
     }
 
     static Section of(String chapter, String title) throws IOException {
-        return of(chapter).stream()
+        return onPage("operations.md", chapter, title);
+    }
+
+    static Section onPage(String name, String chapter, String title) throws IOException {
+        return onPage(name, chapter).stream()
                 .filter(each -> each.title.equals(title))
                 .findFirst()
                 .orElseThrow();

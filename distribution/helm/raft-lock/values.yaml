@@ -1,0 +1,119 @@
+# docs/kubernetes.md explains installation and the procedures.
+
+# Lets "helm install" create a new, empty cluster. The permission ends with the installation, and the
+# value has no effect on upgrades. Leave it off to reuse volumes or to restore a backup.
+bootstrap: false
+
+# 3 or 5. Change it with "helm upgrade", not with "kubectl scale".
+replicas: 3
+
+image:
+  # Required: the image that you built from the archive's Dockerfile.
+  repository: ""
+  # Default: the chart's appVersion.
+  tag: ""
+  # Takes precedence over the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The prefix of all names. Default: the release's name, with "-raft-lock" unless it contains that.
+# Neither this nor clusterDomain can change later, as the members' addresses contain them.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+adminSecret:
+  # A Secret of your own. Without it, "helm install" generates one that outlives the release.
+  existingSecret: ""
+  key: admin-secret
+
+# Running nodes follow a change.
+logLevel: info
+# Further keys of docs/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
+config: {}
+# Further host names by which callers without TLS address the HTTP API, such as that of an Ingress.
+apiHosts: []
+# Such as -Xmx2g. Raise the memory in "resources" with the heap.
+javaOptions: ""
+
+# Set existingSecret or certManager.enabled to turn TLS on.
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt.
+  existingSecret: ""
+  certManager:
+    enabled: false
+    # Such as {kind: ClusterIssuer, name: locks}. It must fill in ca.crt, and should sign for this cluster
+    # alone. Default: a CA that the chart creates.
+    issuerRef: {}
+    duration: 2160h
+    extraDnsNames: []
+  # "optional" also serves callers without TLS, while a running cluster changes over.
+  mode: required
+  # false accepts node certificates without extended key usage.
+  requireExtendedKeyUsage: true
+
+# Users who authenticate with a client certificate. The first one must administer the cluster.
+#   - name: ops
+#     rights: [{right: administer}]
+#   - name: billing
+#     rights: [{right: acquire, prefix: orders/}]
+users: []
+
+# A Job that makes the members match "replicas" and adds the users, whenever these values change.
+setupJob:
+  enabled: true
+
+# Neither can change later.
+persistence:
+  size: 4Gi
+  storageClass: ""
+
+backup:
+  enabled: false
+  schedule: "17 * * * *"
+  # How many backups to keep.
+  keep: 48
+  # A claim of your own. Without it, the chart creates one that outlives the release.
+  existingClaim: ""
+  size: 4Gi
+  storageClass: ""
+
+# These need the Prometheus operator.
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
+# The rules cover all clusters that a Prometheus scrapes, so enable them in one release only.
+prometheusRule:
+  enabled: false
+  labels: {}
+
+podDisruptionBudget:
+  enabled: true
+
+# "required" never puts two nodes on one machine. "preferred" does if there are too few machines.
+antiAffinity: required
+nodeAffinity: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+# No CPU limit: a throttled leader looks like a dead one.
+resources:
+  requests: {cpu: 500m, memory: 1536Mi}
+  limits: {memory: 1536Mi}
+# Of the setup and backup Jobs. A backup holds the whole state in memory.
+jobResources:
+  requests: {cpu: 100m, memory: 256Mi}
+  limits: {memory: 768Mi}
+
+podSecurityContext:
+  runAsNonRoot: true
+  fsGroup: 10001
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
