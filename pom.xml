@@ -65,7 +65,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
-    <kubernetes-model.version>7.4.1</kubernetes-model.version>
+    <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <logback.version>1.5.38</logback.version>
     <mariadb-client.version>3.5.11</mariadb-client.version>
     <maven.compiler.release>17</maven.compiler.release>
