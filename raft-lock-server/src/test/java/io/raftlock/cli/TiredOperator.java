@@ -252,7 +252,7 @@ final class TiredOperator implements AutoCloseable {
         machines.all.forEach(this::stop);
         history.add("repair");
         Machine first = machines.configured().get(random.nextInt(3));
-        if (run(first, -1, "recover", "--yes") != 0 || run(first, -1, "recover", "--yes") != 0) {
+        if (run(first, -1, "recover", "--yes") != 0) {
             first.wipe();
             run(first, -1, "restore", backups.get(0).toString());
         }
