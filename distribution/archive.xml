@@ -29,6 +29,15 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>../examples/http</directory>
+      <outputDirectory>examples/http</outputDirectory>
+      <includes>
+        <include>lock.*</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>..</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
@@ -38,7 +47,6 @@
         <include>config/node2.yaml</include>
         <include>config/node3.yaml</include>
         <include>docs/**</include>
-        <include>examples/http/**</include>
         <include>monitoring/**</include>
       </includes>
       <fileMode>0644</fileMode>

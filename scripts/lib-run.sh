@@ -12,12 +12,13 @@
 _rl_signals=(HUP INT QUIT ABRT USR1 USR2 ALRM TERM WINCH PWR)
 
 # Reads how many of the arguments are the command, and its variables. Then waits at the watchdog's gate.
+# A TMOUT of the caller would end these reads.
 # shellcheck disable=SC2016 # The job's shell expands them.
 _rl_job='_rl_fd=$1
-{ read -r _rl_count RAFT_LOCK_TOKEN _rl_gate && IFS= read -r RAFT_LOCK_NAME; } <&"$_rl_fd" || exit
+{ TMOUT=0 read -r _rl_count RAFT_LOCK_TOKEN _rl_gate && TMOUT=0 IFS= read -r RAFT_LOCK_NAME; } <&"$_rl_fd" || exit
 exec {_rl_fd}<&-
 export RAFT_LOCK_TOKEN RAFT_LOCK_NAME
-read -r _ <"$_rl_gate" && shift $(($# - _rl_count)) && exec -- "$@"'
+TMOUT=0 read -r _ <"$_rl_gate" && shift $(($# - _rl_count)) && exec -- "$@"'
 
 # Makes a pipe, and sets the two variables to its ends for reading and for writing.
 _rl_pipe() {
@@ -42,6 +43,8 @@ _rl_reaper() {
     trap '' "${_rl_signals[@]}" PIPE
     (
         exec {_rl_events}>&- {_rl_start_in}<&- {_rl_result}>&-
+        # These are meant for the command.
+        unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS TMOUT
         _rl_launcher=$$,$_rl_job_pid,$_rl_events_in,$_rl_start
         start_java "$@"
     ) <&0 &
@@ -80,6 +83,6 @@ run_in_front() {
     done
     trap '' "${_rl_signals[@]}"
     # Without a code, the reaper was killed.
-    read -r -u "$_rl_result_in" _rl_code || _rl_code=137
+    TMOUT=0 read -r -u "$_rl_result_in" _rl_code || _rl_code=137
     exit "$_rl_code"
 }

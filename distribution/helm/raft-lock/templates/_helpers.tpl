@@ -4,6 +4,9 @@
 {{- if gt (len $name) 38 -}}
 {{- fail (printf "the name %s has more than 38 characters: set a shorter fullnameOverride" $name) -}}
 {{- end -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name) -}}
+{{- fail (printf "%s is not a valid name for a Service: set a fullnameOverride of lowercase letters, digits and -, with a letter first" $name) -}}
+{{- end -}}
 {{- $name -}}
 {{- end -}}
 

@@ -181,10 +181,15 @@ final class NodeCalls implements AutoCloseable {
                 limit);
     }
 
+    /** Returns the reason that is given for a call which has timed out. */
+    static String timedOut(Duration timeout) {
+        return "no answer within " + timeout.toMillis() + " ms";
+    }
+
     private static String why(Throwable failure, Duration timeout) {
         Throwable cause = NoAnswerException.cause(failure);
         if (cause instanceof TimeoutException) {
-            return "no answer within " + timeout.toMillis() + " ms";
+            return timedOut(timeout);
         }
         if (TlsFailure.isClosed(cause)) {
             return "closed the connection at the TLS handshake, as a node without TLS does";

@@ -19,6 +19,7 @@ final class StatusProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
+    private boolean hasAsked;
 
     /**
      * @param calls closed with this
@@ -34,7 +35,7 @@ final class StatusProbe implements AutoCloseable {
      * @throws CommandException if none answers, and one of them requires TLS
      */
     StatusReport ask(List<Endpoint> endpoints) {
-        StatusReport report = new StatusReport(askAll(endpoints));
+        StatusReport report = askFirst(endpoints);
         if (report.up().isEmpty()) {
             for (Answer node : report.answers()) {
                 if (node instanceof Answer.Down down && down.why().equals(TlsRequired.REASON)) {
@@ -48,6 +49,20 @@ final class StatusProbe implements AutoCloseable {
             unasked = report.unasked();
         }
         return report.withoutFormerMembers();
+    }
+
+    /**
+     * On a busy machine, loading this program's own network and TLS code can take all the time of
+     * the first round. That must not pass for a cluster that is down.
+     */
+    private StatusReport askFirst(List<Endpoint> endpoints) {
+        StatusReport report = new StatusReport(askAll(endpoints));
+        boolean isInDoubt =
+                !hasAsked
+                        && report.up().isEmpty()
+                        && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
+        hasAsked = true;
+        return isInDoubt ? new StatusReport(askAll(endpoints)) : report;
     }
 
     /** Returns, by their ids, what the nodes that are open to strangers say about it. */
@@ -66,6 +81,10 @@ final class StatusProbe implements AutoCloseable {
 
     NodeCalls calls() {
         return calls;
+    }
+
+    private static boolean hasTimedOut(Answer node) {
+        return node instanceof Answer.Down down && down.why().equals(NodeCalls.timedOut(TIMEOUT));
     }
 
     private List<Answer> askAll(List<Endpoint> endpoints) {

@@ -108,6 +108,16 @@ class RunLauncherTest {
     }
 
     @Test
+    void variablesForShellsAndJvmsReachTheCommandAndNotRun() {
+        String script =
+                """
+                export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xms256m' JDK_JAVA_OPTIONS=-Xms256m
+                TMOUT=0.01 raft-lock run variables -- printenv TMOUT JAVA_TOOL_OPTIONS 2>&1
+                """;
+        assertThat(installed.run(script).lines()).containsExactly("0.01", "-XX:+UseG1GC -Xms256m");
+    }
+
+    @Test
     void eachSignalReachesTheCommandOnceAndNothingElseIsPrinted() throws Exception {
         List<String> signals =
                 List.of(

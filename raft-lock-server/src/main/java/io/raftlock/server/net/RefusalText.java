@@ -63,7 +63,8 @@ final class RefusalText {
                     "the client has already acknowledged the answer to this request";
             case TOO_MANY_REQUESTS -> "the session has too many unacknowledged requests";
             case TOO_MANY_SESSIONS -> "the cluster has the maximum number of sessions";
-            case WRONG_KIND -> "the name is in use as another kind of lock";
+            case WRONG_KIND ->
+                    "the name is in use as another kind of lock, or with another number of permits";
             case DEADLOCK -> "waiting would close a cycle of owners that wait for each other";
             case UPGRADE_NOT_ALLOWED -> "a reader cannot become the writer";
             case LIMIT_REACHED -> "the cluster keeps as many of these as it can";

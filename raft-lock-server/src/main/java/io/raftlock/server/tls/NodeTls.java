@@ -132,8 +132,12 @@ public final class NodeTls implements AutoCloseable {
 
     private String notFor(X509Certificate certificate, String host) {
         return ("the certificate in %s is for %s, not for %s, which is this node's host in"
-                        + " \"members\": issue one with that subject alternative name")
-                .formatted(settings.certificate(), PeerCertificate.hosts(certificate), host);
+                        + " \"members\": issue one with the subject alternative name %s")
+                .formatted(
+                        settings.certificate(),
+                        PeerCertificate.hosts(certificate),
+                        host,
+                        PeerCertificate.alternativeNameFor(host));
     }
 
     /** Returns the state of the certificates in use. For any thread. */

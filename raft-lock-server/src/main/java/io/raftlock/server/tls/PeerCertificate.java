@@ -59,6 +59,11 @@ public final class PeerCertificate {
         return names.stream().anyMatch(name -> covers(name, host));
     }
 
+    /** Returns the name that a certificate for that host needs, as OpenSSL writes it. */
+    static String alternativeNameFor(String host) {
+        return (NetUtil.createByteArrayFromIpAddressString(host) == null ? "DNS:" : "IP:") + host;
+    }
+
     /** Returns the hosts that the certificate names, for messages. */
     static String hosts(X509Certificate certificate) {
         List<String> hosts = new ArrayList<>(dnsNames(certificate));

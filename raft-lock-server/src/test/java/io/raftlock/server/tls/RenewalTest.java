@@ -136,7 +136,10 @@ class RenewalTest {
     void aHostThatWasNeverNamedIsWarnedOfAndDoesNotPreventARenewal() {
         try (LogLines warnings = new LogLines(NodeTls.class);
                 NodeTls tls = start(HOSTS.subList(0, 1))) {
-            assertThat(warnings.lines()).singleElement().asString().contains("not for 10.0.0.1");
+            assertThat(warnings.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("not for 10.0.0.1", "name IP:10.0.0.1");
 
             files.write("n1", node(HOSTS.subList(0, 1), YESTERDAY, LATER));
             tls.look();

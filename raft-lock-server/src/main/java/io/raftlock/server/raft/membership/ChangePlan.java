@@ -278,8 +278,13 @@ sealed interface ChangePlan {
                         .toList();
         return left - dead.size() > left / 2
                 ? null
-                : "without %s there would be no majority, as %s does not answer: start it first"
-                        .formatted(id, String.join(", ", dead));
+                : "without %s there would be no majority, as %s %s first"
+                        .formatted(
+                                id,
+                                String.join(" and ", dead),
+                                dead.size() == 1
+                                        ? "does not answer: start it"
+                                        : "do not answer: start them");
     }
 
     private static String noMember(Membership now, String id) {
