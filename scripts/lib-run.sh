@@ -67,7 +67,7 @@ run_in_front() {
     # A signal that the caller ignores cannot be trapped, and stays ignored for the command.
     for _rl_signal in "${_rl_signals[@]}"; do
         # shellcheck disable=SC2064 # Expanded now on purpose.
-        trap "echo 'signal $_rl_signal' >&$_rl_events" "$_rl_signal"
+        trap "_rl_got_$_rl_signal=true; echo 'signal $_rl_signal' >&$_rl_events" "$_rl_signal"
     done
     (
         exec {_rl_result_in}<&-
@@ -84,5 +84,10 @@ run_in_front() {
     trap '' "${_rl_signals[@]}"
     # Without a code, the reaper was killed.
     TMOUT=0 read -r -u "$_rl_result_in" _rl_code || _rl_code=137
+    # A calling shell stops at Ctrl-C only if its child has died of that signal.
+    if [[ $_rl_code == 130 && -n ${_rl_got_INT-} ]]; then
+        trap - INT
+        kill -s INT $$
+    fi
     exit "$_rl_code"
 }

@@ -47,6 +47,12 @@ final class FoundingOptions {
                             + " the command says so.")
     private @Nullable Long above;
 
+    @Option(
+            names = "--ignore-unresponsive",
+            description =
+                    "Go on although a member's address accepts connections, as a proxy does for a node that is gone.")
+    private boolean ignoresUnresponsive;
+
     /** What is left of the lost cluster, and when that was saved. */
     record Copy(Snapshot state, long highestToken, Instant saved) {}
 
@@ -70,7 +76,7 @@ final class FoundingOptions {
      *
      * @throws CommandException if one runs: a new cluster beside it would grant the same locks
      */
-    static void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
+    void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
         requireNoneRunning(config, census);
         for (String node : census.silent()) {
@@ -82,7 +88,7 @@ final class FoundingOptions {
         output.err().flush();
     }
 
-    static void requireNoneRunning(NodeConfig config, Census census) {
+    void requireNoneRunning(NodeConfig config, Census census) {
         if (!census.running().isEmpty()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -92,6 +98,13 @@ final class FoundingOptions {
                             .formatted(
                                     String.join(" and ", census.running()),
                                     config.server().nodeId()));
+        }
+        if (!census.unresponsive().isEmpty() && !ignoresUnresponsive) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    ("%s may still run, as connections are accepted there but not answered: stop that, or"
+                                    + " give this node the same \"cluster\" and \"tls\" as the others; if it is only a proxy, add --ignore-unresponsive")
+                            .formatted(String.join(" and ", census.unresponsive())));
         }
     }
 

@@ -87,9 +87,11 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
 
     private String difference(Answer node) {
         if (node instanceof Answer.Up up && up.isNotStarted()) {
-            return "%s waits to be added: raft-lock members add %s --raft %s --client %s"
+            boolean isKnown = named.filter(all -> all.ids().contains(node.name())).isPresent();
+            return "%s waits to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),
+                            isKnown ? "update" : "add",
                             node.label(),
                             node.raftAddress(),
                             node.endpoint().address());

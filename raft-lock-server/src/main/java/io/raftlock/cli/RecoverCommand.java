@@ -60,7 +60,7 @@ final class RecoverCommand implements Callable<Integer> {
             if (!founder.hasData()) {
                 throw noData(config);
             }
-            FoundingOptions.requireNoneRunning(node, output);
+            given.requireNoneRunning(node, output);
             SavedState saved = founder.read();
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(
@@ -69,7 +69,7 @@ final class RecoverCommand implements Callable<Integer> {
             describe(config, saved, output.prose());
             FoundingOptions.list(copy, output);
             if (!yes) {
-                confirm(node);
+                confirm(node, given);
             }
             FoundingOptions.found(config, founder, copy, epochBase, output);
             return ExitCode.OK;
@@ -112,13 +112,13 @@ final class RecoverCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void confirm(NodeConfig node) throws NodeStartException {
+    private void confirm(NodeConfig node, FoundingOptions given) throws NodeStartException {
         if (!isConfirmed(node.server().cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
         }
         // Somebody may have started a node while the question was open.
-        FoundingOptions.requireNoneRunning(node, GroupSetup.census(node));
+        given.requireNoneRunning(node, GroupSetup.census(node));
     }
 
     private boolean isConfirmed(String cluster) {

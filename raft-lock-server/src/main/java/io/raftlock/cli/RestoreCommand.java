@@ -54,7 +54,7 @@ final class RestoreCommand implements Callable<Integer> {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
-                FoundingOptions.requireNoneRunning(node, output);
+                given.requireNoneRunning(node, output);
                 output.prose().printf("The backup was taken at %s.%n", backup.taken());
                 FoundingOptions.list(copy, output);
                 FoundingOptions.found(config, founder, copy, epochBase, output);

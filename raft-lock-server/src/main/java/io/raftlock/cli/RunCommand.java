@@ -162,10 +162,14 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private static String explain(LockRefusedException refused) {
-        return refused.getMessage()
-                + (refused.code() == RefusalCode.WRONG_KIND
-                        ? " (all commands on one name need the same --permits, or each of them --shared or --exclusive)"
-                        : "");
+        String message = String.valueOf(refused.getMessage());
+        if (refused.code() == RefusalCode.WRONG_KIND) {
+            return message
+                    + " (all commands on one name need the same --permits, or each of them --shared or --exclusive)";
+        }
+        return refused.code() == RefusalCode.DENIED && message.contains("credentials")
+                ? message + " (with --user and --secret-file, or --cert and --key)"
+                : message;
     }
 
     private void check(List<String> typed) {

@@ -39,7 +39,9 @@ final class UserOptions {
      * @throws CommandException if only one of them is given, or the file has no secret
      */
     Optional<Login> login(Function<String, Optional<String>> variables) {
-        Optional<String> user = Optional.ofNullable(name).or(() -> variables.apply(USER_VARIABLE));
+        Optional<String> user =
+                Optional.ofNullable(name)
+                        .or(() -> variables.apply(USER_VARIABLE).map(String::strip));
         Optional<Path> file =
                 Optional.ofNullable(secretFile)
                         .or(() -> variables.apply(FILE_VARIABLE).map(Path::of));

@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.admin.AdminPages;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.metrics.ClusterHealth;
@@ -58,6 +59,10 @@ final class NodePages implements AdminPages {
     private Health serving(String text) {
         DiskSpace space = disk.get();
         StringBuilder line = new StringBuilder(text);
+        if (log.read(LockStateMachine::isInGracePeriod)) {
+            line.append(
+                    "; degraded: the cluster was restored, and opens no sessions until its grace period is over");
+        }
         if (space.isLow()) {
             line.append("; degraded: disk space is low, %s free".formatted(space.free()));
         }

@@ -140,6 +140,21 @@ class RunLauncherTest {
         assertThat(other.describe("signals")).isEmpty();
     }
 
+    @Test
+    void anInterruptAlsoStopsTheScriptThatCalledRun() throws Exception {
+        Process script =
+                installed
+                        .shell(
+                                "exec setsid bash -c \"raft-lock run interrupted -- sh -c 'echo up; exec sleep 600'; echo goes on\"")
+                        .start();
+        started.add(script.toHandle());
+        assertThat(nextLine(script)).isEqualTo("up");
+        script.descendants().forEach(started::add);
+        installed.run("kill -s INT -- -" + script.pid());
+        assertThat(nextLine(script)).isEqualTo("the end");
+        assertThat(exitCode(script)).isEqualTo(130);
+    }
+
     @ParameterizedTest
     @CsvSource({"QUIT, 131", "KILL, 137"})
     void aSignalEndsTheWaitButANewWindowSizeDoesNot(String signal, int code) throws Exception {

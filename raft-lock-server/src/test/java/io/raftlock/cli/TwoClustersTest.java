@@ -6,6 +6,7 @@ import io.raftlock.cli.Machines.Machine;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.Patience;
+import io.raftlock.server.config.HostPort;
 import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,18 @@ class TwoClustersTest {
     }
 
     @Test
+    void anAddressThatAcceptsConnectionsCountsAsARunningNode() throws IOException {
+        machines.killAll();
+        try (ServerSocket paused = new ServerSocket()) {
+            paused.bind(HostPort.parse(n2.raft).resolve());
+            CapturedProgram shell = n1.shell();
+            assertThat(shell.run("recover", "--yes")).isEqualTo(2);
+            assertThat(shell.err()).contains("n2 at " + n2.raft + " may still run");
+            assertThat(n1.run("recover", "--yes", "--ignore-unresponsive")).isZero();
+        }
+    }
+
+    @Test
     void anOldClusterEndsWhenItMeetsItsSuccessorWhichWaitsForItsHolders() throws Exception {
         machines.killAll();
         assertThat(n1.run("recover", "--yes")).isZero();
@@ -108,11 +122,13 @@ class TwoClustersTest {
     }
 
     @Test
-    void ofARestoreOnEveryMemberTheOneThatStartsFirstHasTheHighestTokensAndEndsTheOthers()
+    void ofARestoreOnEveryMemberTheOneThatStartedLastHasTheHighestTokensAndEndsTheOthers()
             throws Exception {
         machines.configured().forEach(Machine::wipe);
         for (Machine node : machines.configured()) {
-            assertThat(node.run("restore", backup)).isZero();
+            // Ahead of the clock, so that the clock alone cannot lift the tokens.
+            long above = (1L << 60) + machines.all.indexOf(node);
+            assertThat(node.run("restore", backup, "--above", "" + above)).isZero();
         }
         n3.start();
         long first = token(n3);

@@ -15,6 +15,7 @@ import io.raftlock.server.raft.storage.OfflineDirectory;
 import io.raftlock.server.raft.storage.SavedState;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,8 @@ public final class Founder implements AutoCloseable {
      */
     public Optional<Path> found(Snapshot copy, long epochBase) throws NodeStartException {
         Member self = member(config.self());
-        Founding founding = Founding.of(self, epochBase, graceMillis(copy));
+        long tokenLead = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
+        Founding founding = Founding.of(self, epochBase, graceMillis(copy), tokenLead);
         Snapshot first =
                 FirstState.of(copy, epochBase, FirstFiles.INDEX, membership(founding.disk()));
         return directory.replace(

@@ -70,9 +70,10 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         /**
          * The cluster exists, and this node is not a member yet: ask again a little later.
          *
-         * @param isExpected whether the cluster waits for this node
+         * @param expectedAt the raft address at which the cluster waits for this node; empty if it
+         *     does not
          */
-        record AwaitAddition(boolean isExpected) implements Step {}
+        record AwaitAddition(String expectedAt) implements Step {}
 
         /** No member answers, and this node must not bootstrap: ask again a little later. */
         record AwaitCluster() implements Step {}
@@ -162,7 +163,10 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         boolean isExpected = known != null && known.disk().isEmpty() && cluster.version() > 0;
         // A member of an older version does not name the others, so this node may be one of them.
         boolean isNew = known == null && !cluster.members().isEmpty();
-        return isExpected || isNew ? new Step.AwaitAddition(isExpected) : new Step.Refuse(witness);
+        if (known != null && isExpected) {
+            return new Step.AwaitAddition(known.raftAddress());
+        }
+        return isNew ? new Step.AwaitAddition("") : new Step.Refuse(witness);
     }
 
     private static @Nullable Step mismatch(

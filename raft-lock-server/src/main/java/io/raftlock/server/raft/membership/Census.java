@@ -10,6 +10,9 @@ import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
 import io.raftlock.server.raft.storage.DataDirectory;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +22,15 @@ import java.util.TreeMap;
  * Which nodes of a cluster still run, as seen from the machine of one that does not.
  *
  * @param running those that answer as members of a cluster, as "id at address"
- * @param silent those that do not answer, with the reason; they may run behind a broken network
+ * @param unresponsive those that accept a connection but do not say who they are: they may be
+ *     paused, or have other certificates
+ * @param silent those that cannot be reached, with the reason; they may run behind a broken network
  */
-public record Census(List<String> running, List<String> silent) {
+public record Census(List<String> running, List<String> unresponsive, List<String> silent) {
+    /** A busy machine, or a node that is starting, can miss one. */
+    private static final int ROUNDS = 4;
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** Asks the configured members, and those that the data directory knows. Changes nothing. */
     public static Census take(GroupSettings settings) throws NodeStartException {
@@ -34,22 +43,48 @@ public record Census(List<String> running, List<String> silent) {
         }
         // Without an id, so that nobody takes this for a member that has lost its disk.
         String stranger = new Introduction(settings.cluster(), "", false, nothing()).text();
-        Map<String, Answer> answers;
         try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
-            answers = new TreeMap<>(inquiry.ask(nodes, stranger));
+            Census census = of(inquiry.ask(nodes, stranger), nodes, settings.nodeId());
+            for (int round = 1; round < ROUNDS && census.isInDoubt(); round++) {
+                census = of(inquiry.ask(nodes, stranger), nodes, settings.nodeId());
+            }
+            return census;
         }
-        List<String> running = new ArrayList<>();
-        List<String> silent = new ArrayList<>();
-        answers.forEach(
-                (node, answer) -> {
+    }
+
+    private boolean isInDoubt() {
+        return running.isEmpty() && !unresponsive.isEmpty();
+    }
+
+    private static Census of(
+            Map<String, Answer> answers, Map<String, Endpoint> nodes, String ownId) {
+        Census census = new Census(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        nodes.forEach(
+                (node, address) -> {
+                    Answer answer = answers.getOrDefault(node, Answer.none("no answer"));
                     Introduction found = answer.introduction();
                     if (found != null && found.enrollment().isMember()) {
-                        running.add(node);
-                    } else if (found == null && !node.startsWith(settings.nodeId() + " ")) {
-                        silent.add("%s (%s)".formatted(node, answer.failure()));
+                        census.running.add(node);
+                    } else if (found == null && !node.startsWith(ownId + " ")) {
+                        if (accepts(address)) {
+                            census.unresponsive.add(node);
+                        } else {
+                            census.silent.add("%s (%s)".formatted(node, answer.failure()));
+                        }
                     }
                 });
-        return new Census(running, silent);
+        return census;
+    }
+
+    private static boolean accepts(Endpoint address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(address.getIp(), address.getPort()),
+                    CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException unreachable) {
+            return false;
+        }
     }
 
     private static void add(Map<String, Endpoint> nodes, String id, String address) {

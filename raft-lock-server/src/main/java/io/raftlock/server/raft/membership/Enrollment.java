@@ -137,6 +137,7 @@ record Enrollment(
         if (!origin.equals(Origin.BOOTSTRAP)) {
             out.append("epoch=").append(origin.epoch()).append('\n');
             out.append("grace-millis=").append(origin.graceMillis()).append('\n');
+            out.append("token-lead=").append(origin.tokenLead()).append('\n');
         }
         members.forEach(member -> out.append("member=").append(line(member)).append('\n'));
         return out + CHECKSUM + checksum(out.toString()) + "\n";
@@ -185,7 +186,8 @@ record Enrollment(
                 members,
                 new Origin(
                         number(fields.getOrDefault("epoch", "0")),
-                        number(fields.getOrDefault("grace-millis", "0"))));
+                        number(fields.getOrDefault("grace-millis", "0")),
+                        number(fields.getOrDefault("token-lead", "0"))));
     }
 
     /** Parses a member; versions before the replicated membership wrote only three parts. */

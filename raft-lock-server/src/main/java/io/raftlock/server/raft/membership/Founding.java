@@ -25,15 +25,18 @@ public record Founding(String disk, String membershipText) {
                 .orElse(0L);
     }
 
-    /** Draws the ids of a new cluster and of the disk of its only member. */
-    public static Founding of(Member member, long epochBase, long graceMillis) {
+    /**
+     * Draws the ids of a new cluster and of the disk of its only member. The numbers are those of
+     * {@link Origin}.
+     */
+    public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();
         MemberRecord self =
                 new MemberRecord(
                         member.id(), disk, 0, member.raftAddress(), member.clientAddress());
         Enrollment enrollment =
                 new Enrollment(State.MEMBER, disk, Enrollment.randomId(), List.of(self))
-                        .with(new Origin(epochBase, graceMillis));
+                        .with(new Origin(epochBase, graceMillis, tokenLead));
         return new Founding(disk, enrollment.text());
     }
 }

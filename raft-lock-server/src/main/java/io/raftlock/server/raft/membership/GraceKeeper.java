@@ -94,8 +94,9 @@ public final class GraceKeeper {
     private void restart() {
         // A cluster that an older version has restored has none, and may not read the command.
         if (graceMillis() > 0) {
+            long floor = tokenFloor.getAsLong() + registry.now().origin().tokenLead();
             log.propose(
-                    new Command.RestartGrace(tokenFloor.getAsLong(), graceMillis()),
+                    new Command.RestartGrace(floor, graceMillis()),
                     verdict -> execute(this::saveEpoch));
         }
     }

@@ -316,7 +316,10 @@ public final class Joining {
                 pause(isStopped);
             } else if (step instanceof Step.AwaitAddition awaited) {
                 registry.become(own, own.as(State.WAITING, "", own.members()));
-                logWait(awaited.isExpected() ? expected() : notAdded());
+                logWait(
+                        awaited.expectedAt().isEmpty()
+                                ? notAdded()
+                                : expected(awaited.expectedAt()));
                 pause(isStopped);
             }
         }
@@ -335,7 +338,13 @@ public final class Joining {
                         settings.mayBootstrap() ? "empty " + root : "set \"bootstrap\" to true");
     }
 
-    private String expected() {
+    private String expected(String address) throws NodeStartException {
+        Member self = settings.self();
+        if (!address.equals(self.raftAddress())) {
+            return "The cluster awaits node %s at %s, not at %s: correct \"members\", or run \"raft-lock members update %s --raft %s\""
+                    .formatted(
+                            self.id(), address, self.raftAddress(), self.id(), self.raftAddress());
+        }
         return "Node %s waits until its cluster adds it".formatted(settings.nodeId());
     }
 

@@ -6,11 +6,12 @@ package io.raftlock.server.raft.membership;
  * @param epoch the highest base of the cluster's tokens that the node knows; 0 if it was
  *     bootstrapped. Of two clusters, the one with the higher epoch is the successor
  * @param graceMillis the length of its grace period; 0 if unknown
+ * @param tokenLead how far its first tokens were ahead of the clock, as after {@code --above}
  */
-record Origin(long epoch, long graceMillis) {
-    static final Origin BOOTSTRAP = new Origin(0, 0);
+record Origin(long epoch, long graceMillis, long tokenLead) {
+    static final Origin BOOTSTRAP = new Origin(0, 0, 0);
 
     Origin withEpochAtLeast(long other) {
-        return new Origin(Math.max(epoch, other), graceMillis);
+        return new Origin(Math.max(epoch, other), graceMillis, tokenLead);
     }
 }

@@ -272,7 +272,7 @@ class BootstrapTest {
         Enrollment fourth = new Enrollment(State.EMPTY, "d4", "", four);
         Bootstrap bootstrap = new Bootstrap("n4", () -> "x", true);
         assertThat(bootstrap.next(fourth, nodes.tell("n4", "")))
-                .isEqualTo(new Step.AwaitAddition(false));
+                .isEqualTo(new Step.AwaitAddition(""));
 
         MemberRegistry member = nodes.running.get("n2");
         four.clear();
@@ -280,7 +280,7 @@ class BootstrapTest {
         four.add(member("n4", "n4.test:7101", ""));
         member.update(membership(7, four));
         assertThat(bootstrap.next(fourth, nodes.tell("n4", "")))
-                .isEqualTo(new Step.AwaitAddition(true));
+                .isEqualTo(new Step.AwaitAddition("n4.test:7101"));
 
         four.set(3, member("n4", "n4.test:7101", "d4"));
         member.update(membership(8, four));

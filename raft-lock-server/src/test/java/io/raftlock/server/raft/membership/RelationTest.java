@@ -71,7 +71,7 @@ class RelationTest {
                                                 new MemberRecord(
                                                         parts[0], "disk", 0, parts[1], "c:1"))
                                 .toList(),
-                        new Origin(epoch, epoch == 0 ? 0 : 10_000));
+                        new Origin(epoch, epoch == 0 ? 0 : 10_000, epoch / 2));
         return new Introduction("c", id, false, enrollment);
     }
 }
