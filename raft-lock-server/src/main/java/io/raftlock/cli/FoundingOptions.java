@@ -99,6 +99,12 @@ final class FoundingOptions {
                                     String.join(" and ", census.running()),
                                     config.server().nodeId()));
         }
+        if (census.isSelfRunning()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "node %s runs, and waits for a cluster: stop it first"
+                            .formatted(config.server().nodeId()));
+        }
         if (!census.unresponsive().isEmpty() && !ignoresUnresponsive) {
             throw new CommandException(
                     ExitCode.CANNOT_START,

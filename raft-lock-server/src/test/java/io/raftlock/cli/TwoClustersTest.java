@@ -152,6 +152,10 @@ class TwoClustersTest {
         assertThat(n1.run("status", "--wait", "2s")).isEqualTo(1);
         assertThat(n1.cluster()).isEmpty();
 
+        CapturedProgram shell = n2.shell();
+        assertThat(shell.run("restore", backup)).isEqualTo(2);
+        assertThat(shell.err()).contains("node n2 runs, and waits for a cluster: stop it first");
+
         n2.kill();
         assertThat(n2.run("restore", backup)).isZero();
         n2.start();

@@ -21,12 +21,18 @@ import java.util.TreeMap;
 /**
  * Which nodes of a cluster still run, as seen from the machine of one that does not.
  *
+ * @param isSelfRunning whether this machine's node answers; it has not locked its data directory
+ *     while it waits for a cluster
  * @param running those that answer as members of a cluster, as "id at address"
  * @param unresponsive those that accept a connection but do not say who they are: they may be
  *     paused, or have other certificates
  * @param silent those that cannot be reached, with the reason; they may run behind a broken network
  */
-public record Census(List<String> running, List<String> unresponsive, List<String> silent) {
+public record Census(
+        boolean isSelfRunning,
+        List<String> running,
+        List<String> unresponsive,
+        List<String> silent) {
     /** A busy machine, or a node that is starting, can miss one. */
     private static final int ROUNDS = 4;
 
@@ -53,27 +59,30 @@ public record Census(List<String> running, List<String> unresponsive, List<Strin
     }
 
     private boolean isInDoubt() {
-        return running.isEmpty() && !unresponsive.isEmpty();
+        return !isSelfRunning && running.isEmpty() && !unresponsive.isEmpty();
     }
 
     private static Census of(
             Map<String, Answer> answers, Map<String, Endpoint> nodes, String ownId) {
-        Census census = new Census(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        nodes.forEach(
-                (node, address) -> {
-                    Answer answer = answers.getOrDefault(node, Answer.none("no answer"));
-                    Introduction found = answer.introduction();
-                    if (found != null && found.enrollment().isMember()) {
-                        census.running.add(node);
-                    } else if (found == null && !node.startsWith(ownId + " ")) {
-                        if (accepts(address)) {
-                            census.unresponsive.add(node);
-                        } else {
-                            census.silent.add("%s (%s)".formatted(node, answer.failure()));
-                        }
-                    }
-                });
-        return census;
+        boolean isSelfRunning = false;
+        List<String> running = new ArrayList<>();
+        List<String> unresponsive = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        for (Map.Entry<String, Endpoint> each : nodes.entrySet()) {
+            String node = each.getKey();
+            Answer answer = answers.getOrDefault(node, Answer.none("no answer"));
+            Introduction found = answer.introduction();
+            if (found != null && found.enrollment().isMember()) {
+                running.add(node);
+            } else if (found != null) {
+                isSelfRunning |= found.nodeId().equals(ownId);
+            } else if (accepts(each.getValue())) {
+                unresponsive.add(node);
+            } else if (!node.startsWith(ownId + " ")) {
+                silent.add("%s (%s)".formatted(node, answer.failure()));
+            }
+        }
+        return new Census(isSelfRunning, running, unresponsive, silent);
     }
 
     private static boolean accepts(Endpoint address) {

@@ -134,7 +134,12 @@ public final class Joining {
     }
 
     private void save(Enrollment enrollment) throws IOException, NodeStartException {
-        directory().saveMembership(enrollment.text());
+        DataDirectory own = directory();
+        // The directory was not locked while the node waited.
+        if (!registry.now().isMember() && DataDirectory.hasVoted(root)) {
+            throw StartErrors.filledMeanwhile(settings);
+        }
+        own.saveMembership(enrollment.text());
     }
 
     private synchronized DataDirectory directory() throws NodeStartException {

@@ -27,6 +27,12 @@ public final class StartErrors {
         return new NodeStartException(what, new NodeRemovedException(what));
     }
 
+    static NodeStartException filledMeanwhile(GroupSettings settings) {
+        return new NodeStartException(
+                "data directory %s was empty when node %s started, and has data now: start the node again"
+                        .formatted(settings.storage().directory(), settings.nodeId()));
+    }
+
     /**
      * @param witness the member that knows the node with another disk
      */

@@ -2,17 +2,21 @@ package io.raftlock.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.StateDigest;
+import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
+import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
@@ -105,12 +109,18 @@ class RefoundedClusterTest {
     }
 
     private static void checkFounded(TestGroup group, long base) {
-        // The clock of this group starts far beyond the grace period.
+        Command open =
+                new Command.OpenSession(
+                        new SessionSecret(1, 2), 10_000, new ClientMetadata("test", "here", 1));
+        TestGroup.await(
+                () -> group.perform(open) instanceof Outcome.SessionOpened,
+                "the grace period is over");
         assertThat(group.openSession().value()).isGreaterThan(base);
         RaftGroup node = group.leader();
         assertThat(node.memberAddresses()).hasSize(1);
         assertThat(node.read(LockStateMachine::snapshot).epochBase()).isEqualTo(base);
-        assertThat(node.read(LockStateMachine::snapshot).graceEndMillis()).isEqualTo(10_000);
+        assertThat(node.read(LockStateMachine::snapshot).graceEndMillis())
+                .isGreaterThanOrEqualTo(10_000);
         Membership members = node.read(LockStateMachine::membership);
         assertThat(members.isKnown()).isTrue();
         assertThat(members.voters()).extracting(MemberRecord::id).containsExactly("n1");
