@@ -143,7 +143,7 @@ public enum Mutation {
     SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY(
             "lock/Recalls", "null : lock.grantOf(claim)", "null : lock.oldestGrant()"),
     SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
-            "lock/LockStateMachine", ".value() + outcomes.size();", ".value() + 1;"),
+            "lock/LockStateMachine", " + outcomes.size();", " + 1;"),
     A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " || lock.waiterCount() > 0", ""),
     A_SET_RECALLS_ONE_OF_ITS_LOCKS("lock/Recalls", "wanted.names()", "List.of(wanted.name())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
