@@ -159,6 +159,7 @@ public final class RaftGroup implements ReplicatedLog {
                             settings.network().faults());
             members.watch(member.registry(), transport.pings());
             members.keepGrace(new GraceKeeper(member.registry(), this, tokenFloor, callbacks));
+            member.lookForSuccessor();
             // The port first: if it is in use, nothing has been written yet.
             NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
             server = listening;

@@ -50,6 +50,7 @@ public final class Joining {
     private final MemberRegistry registry;
     private final Runnable waiting;
     private @Nullable DataDirectory opened;
+    private List<Answer> firstAnswers = List.of();
     private String loggedWait = "";
     private long loggedNanos;
 
@@ -166,8 +167,7 @@ public final class Joining {
      */
     public DataDirectory join(NettyRpcServer port, BooleanSupplier isStopped)
             throws NodeStartException {
-        boolean wasMember = registry.now().isMember();
-        if (!wasMember) {
+        if (!registry.now().isMember()) {
             port.init(null);
             try (Inquiry inquiry = inquiry()) {
                 bootstrap(inquiry, isStopped);
@@ -177,9 +177,7 @@ public final class Joining {
         }
         // A second process with the same data is refused for that, whatever its address is.
         DataDirectory own = directory();
-        if (wasMember) {
-            lookForSuccessor();
-        }
+        firstAnswers.forEach(answer -> answer.ifIntroduced(registry::meet));
         if (registry.now().isMember() && registry.now().version() > 0 && !isAtKnownAddress()) {
             findNewAddress(isStopped);
         }
@@ -189,21 +187,29 @@ public final class Joining {
     /**
      * Introduces this node to the others before its engine starts, so that members of a replaced
      * cluster cannot elect a leader first. A member of the same cluster that runs has done so
-     * already, so its answer spares the wait for silent nodes.
+     * already, so its answer spares the wait for silent nodes. Writes nothing: {@link #join} acts
+     * on the answers.
+     *
+     * <p>To be called before the node binds its port. A bound port answers nobody until the engine
+     * runs, so nodes that start together would wait for each other.
      */
-    private void lookForSuccessor() throws NodeStartException {
+    public void lookForSuccessor() throws NodeStartException {
         Enrollment own = registry.now();
         Map<String, Endpoint> nodes = new HashMap<>(others());
         own.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
                 .forEach(member -> nodes.put(member.id(), Peers.endpoint(member.raftAddress())));
-        if (nodes.isEmpty()) {
+        if (!own.isMember() || nodes.isEmpty()) {
             return;
         }
         try (Inquiry inquiry = inquiry()) {
-            inquiry.askUntil(nodes, registry.own(), answer -> answer.isFromMemberOf(own.cluster()))
-                    .values()
-                    .forEach(answer -> answer.ifIntroduced(registry::meet));
+            firstAnswers =
+                    List.copyOf(
+                            inquiry.askUntil(
+                                            nodes,
+                                            registry.own(),
+                                            answer -> answer.isFromMemberOf(own.cluster()))
+                                    .values());
         }
     }
 
