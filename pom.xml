@@ -23,7 +23,7 @@
   <modules>
     <module>bom</module>
     <module>raft-lock-client</module>
-    <module>testkit</module>
+    <module>process-harness</module>
     <module>engine-queues</module>
     <module>raft-lock-server</module>
     <module>examples</module>

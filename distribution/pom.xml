@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-testkit</artifactId>
+      <artifactId>raft-lock-process-harness</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-testkit</artifactId>
+      <artifactId>raft-lock-process-harness</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -78,7 +78,7 @@ node_sources=("${client_sources[@]}"
     "$root/engine-queues/pom.xml" "$root/engine-queues/src/main"
     "$root/raft-lock-server/pom.xml" "$root/raft-lock-server/src/main")
 # What the examples, benchmarks and chaos tests share.
-testkit_sources=("$root/testkit/pom.xml" "$root/testkit/src/main")
+harness_sources=("$root/process-harness/pom.xml" "$root/process-harness/src/main")
 
 is_built() {
     local jar
@@ -86,7 +86,7 @@ is_built() {
         is_current "$jar" "$server_target/.built" "${node_sources[@]}" || return 1
     jar=$(jar_of "$examples_target" raft-lock-examples) &&
         is_current "$jar" "$server_target/.built" "${client_sources[@]}" \
-            "${testkit_sources[@]}" "$root/examples/pom.xml" "$root/examples/src/main"
+            "${harness_sources[@]}" "$root/examples/pom.xml" "$root/examples/src/main"
 }
 
 # Builds modules and their dependencies. The stamp in the target folder has the start time.
@@ -110,7 +110,7 @@ benchmarks_are_built() {
     local jar
     jar=$(jar_of "$benchmarks_target" raft-lock-benchmarks) &&
         is_current "$jar" "$benchmarks_target/.built" "${node_sources[@]}" \
-            "${testkit_sources[@]}" "$root/benchmarks/pom.xml" "$root/benchmarks/src/main"
+            "${harness_sources[@]}" "$root/benchmarks/pom.xml" "$root/benchmarks/src/main"
 }
 
 # Builds the node and the benchmarks if needed, and sets benchmarks to their jar.

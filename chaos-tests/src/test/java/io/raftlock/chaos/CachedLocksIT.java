@@ -14,13 +14,13 @@ import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.TokenStatus;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

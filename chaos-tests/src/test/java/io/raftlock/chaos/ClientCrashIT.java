@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.workload.OneAcquire;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.raftlock.chaos;
 
 import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.history.Wait;
-import io.raftlock.testkit.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.ProcessCluster;
 
 import java.nio.file.Path;
 import java.util.List;

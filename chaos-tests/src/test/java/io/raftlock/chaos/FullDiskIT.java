@@ -8,12 +8,12 @@ import io.raftlock.chaos.checker.WaitChecks;
 import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.workload.LockWorkload;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ProgramFailedException;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ProgramFailedException;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,14 +6,14 @@ import io.raftlock.chaos.workload.Latencies;
 import io.raftlock.chaos.workload.WaitingLine;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

@@ -13,8 +13,8 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

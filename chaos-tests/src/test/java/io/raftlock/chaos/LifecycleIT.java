@@ -8,12 +8,12 @@ import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.workload.LockWorkload;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.NodeSpec;
-import io.raftlock.testkit.cluster.NodeYaml;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.LoopbackPorts;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.NodeSpec;
+import io.raftlock.harness.cluster.NodeYaml;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.LoopbackPorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,11 +7,11 @@ import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.Meters;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.Meters;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import java.time.Duration;
 import java.util.ArrayList;

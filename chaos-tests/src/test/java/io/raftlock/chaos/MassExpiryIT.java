@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.workload.Batches;
 import io.raftlock.chaos.workload.Latencies;
 import io.raftlock.chaos.workload.SteadyCycles;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.PlainSession;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.PlainSession;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

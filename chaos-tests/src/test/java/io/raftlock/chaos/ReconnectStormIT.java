@@ -3,11 +3,11 @@ package io.raftlock.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.workload.HoldingClients;
+import io.raftlock.harness.cluster.Meters;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.Meters;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

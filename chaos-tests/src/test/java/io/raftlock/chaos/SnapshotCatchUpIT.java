@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -12,10 +16,6 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.raftlock.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.workload.Batches;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.ServerProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -2,11 +2,11 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.LoopbackPorts;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;

@@ -2,8 +2,8 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

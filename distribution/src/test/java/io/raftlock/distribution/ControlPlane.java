@@ -3,8 +3,8 @@ package io.raftlock.distribution;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

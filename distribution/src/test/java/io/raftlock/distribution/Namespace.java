@@ -2,7 +2,7 @@ package io.raftlock.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.io.IOException;
 import java.nio.file.Files;

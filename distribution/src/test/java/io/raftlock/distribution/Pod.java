@@ -2,7 +2,7 @@ package io.raftlock.distribution;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

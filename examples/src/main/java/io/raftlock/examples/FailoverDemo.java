@@ -2,9 +2,9 @@ package io.raftlock.examples;
 
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.guard.StaleTokenException;
+import io.raftlock.harness.cluster.ClusterStatus;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.ClusterStatus;
-import io.raftlock.testkit.host.Await;
 
 import java.nio.file.Path;
 import java.sql.SQLException;

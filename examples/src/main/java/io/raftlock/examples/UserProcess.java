@@ -1,6 +1,6 @@
 package io.raftlock.examples;
 
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;
 import java.io.IOException;

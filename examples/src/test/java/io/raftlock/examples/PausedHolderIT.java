@@ -2,8 +2,8 @@ package io.raftlock.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

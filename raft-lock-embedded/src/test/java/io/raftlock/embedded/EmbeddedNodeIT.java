@@ -12,8 +12,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TokenStatus;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.Version;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;

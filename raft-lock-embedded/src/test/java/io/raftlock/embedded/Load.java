@@ -3,7 +3,7 @@ package io.raftlock.embedded;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.raftlock.embedded;
 
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftlock.client.DetachedHold;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TokenStatus;
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
@@ -15,7 +16,6 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,13 +3,13 @@ package io.raftlock.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.server.config.HostPort;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,8 +2,8 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Programs;
 
 import java.io.File;
 import java.io.IOException;

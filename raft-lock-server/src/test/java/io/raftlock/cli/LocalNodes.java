@@ -1,10 +1,10 @@
 package io.raftlock.cli;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.testkit.host.Await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

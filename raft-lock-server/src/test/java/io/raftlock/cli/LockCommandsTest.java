@@ -7,8 +7,8 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.QueuePosition;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -1,14 +1,14 @@
 package io.raftlock.cli;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.LoopbackPorts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
@@ -10,7 +11,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.Member;
 import io.raftlock.protocol.Response.Membership;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

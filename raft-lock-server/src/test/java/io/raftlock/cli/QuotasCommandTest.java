@@ -8,6 +8,8 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
@@ -15,8 +17,6 @@ import io.raftlock.server.ExitCode;
 import io.raftlock.server.Patience;
 import io.raftlock.server.tls.Bystander;
 import io.raftlock.server.tls.LocalNodes;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.PlainSession;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

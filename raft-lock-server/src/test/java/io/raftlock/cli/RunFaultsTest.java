@@ -3,9 +3,9 @@ package io.raftlock.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

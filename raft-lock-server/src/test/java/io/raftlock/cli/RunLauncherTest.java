@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
 import io.raftlock.server.memory.MemoryNode;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -2,10 +2,10 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ProcessStat;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ProcessStat;
-import io.raftlock.testkit.host.Programs;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

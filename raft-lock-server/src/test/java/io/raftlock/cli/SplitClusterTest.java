@@ -2,11 +2,11 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.raftlock.cli;
 
 import io.raftlock.cli.Machines.Machine;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.testkit.host.LoopbackPorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

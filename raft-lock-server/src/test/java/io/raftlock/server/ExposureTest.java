@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.ServerConfig;
@@ -12,7 +13,6 @@ import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

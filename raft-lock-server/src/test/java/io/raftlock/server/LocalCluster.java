@@ -1,11 +1,11 @@
 package io.raftlock.server;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.api.ApiCluster;
-import io.raftlock.testkit.cluster.NodeConnection;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
-import io.raftlock.testkit.cluster.Distribution;
+import io.raftlock.harness.cluster.Distribution;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -3,7 +3,7 @@ package io.raftlock.bench.compare;
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.load.MeasurementText;
 import io.raftlock.bench.load.Meter.Measurement;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;
 import java.io.File;

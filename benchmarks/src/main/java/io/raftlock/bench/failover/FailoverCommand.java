@@ -11,7 +11,7 @@ import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionListener;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -5,14 +5,14 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionListener;
+import io.raftlock.harness.cluster.ClusterOperator;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.MembershipChange.Add;
 import io.raftlock.protocol.MembershipChange.Remove;
 import io.raftlock.protocol.MembershipChange.Replace;
-import io.raftlock.testkit.cluster.ClusterOperator;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
 
 import java.io.IOException;
 import java.io.PrintStream;

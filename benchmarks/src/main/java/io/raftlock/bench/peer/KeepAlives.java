@@ -1,8 +1,8 @@
 package io.raftlock.bench.peer;
 
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.PlainSession;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftlock.bench.scale;
 
 import io.raftlock.bench.load.LoadFailure;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.PlainSession;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.PlainSession;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.raftlock.bench.scale;
 
 import io.raftlock.bench.load.LoadFailure;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Programs;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftlock.bench.scale;
 
-import io.raftlock.testkit.host.Folders;
+import io.raftlock.harness.host.Folders;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.raftlock.bench.scale;
 
 import io.raftlock.bench.load.LoadFailure;
-import io.raftlock.testkit.cluster.Meters;
-import io.raftlock.testkit.host.ProcessStat;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.Meters;
+import io.raftlock.harness.host.ProcessStat;
+import io.raftlock.harness.host.Programs;
 
 import java.io.IOException;
 import java.time.Duration;

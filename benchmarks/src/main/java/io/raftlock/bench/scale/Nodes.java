@@ -4,7 +4,7 @@ import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.bench.server.Leaders;
 import io.raftlock.bench.server.Servers;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.raftlock.bench.server;
 
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Reason;
-import io.raftlock.testkit.net.NetnsLayout;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Reason;
+import io.raftlock.harness.net.NetnsLayout;
 
 import java.util.List;
 import java.util.Optional;

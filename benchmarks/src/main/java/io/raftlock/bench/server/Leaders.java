@@ -3,8 +3,8 @@ package io.raftlock.bench.server;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.raftlock.bench.peer.PeerSystem;
-import io.raftlock.testkit.cluster.AdminPage;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.cluster.AdminPage;
+import io.raftlock.harness.host.Await;
 
 import java.io.IOException;
 import java.io.InputStream;

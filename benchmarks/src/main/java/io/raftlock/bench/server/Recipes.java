@@ -2,8 +2,8 @@ package io.raftlock.bench.server;
 
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.cli.Main;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Programs;
 
 import java.io.File;
 import java.nio.file.Files;

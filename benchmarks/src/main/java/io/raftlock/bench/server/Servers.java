@@ -2,8 +2,8 @@ package io.raftlock.bench.server;
 
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.peer.PeerSystem;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.ServerProcess;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,7 @@ import io.raftlock.bench.load.Meter;
 import io.raftlock.bench.peer.Peer;
 import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.cluster.NodeProcess;
+import io.raftlock.harness.cluster.NodeProcess;
 
 import java.time.Duration;
 import java.util.List;

@@ -5,9 +5,9 @@ import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.load.Median;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.cluster.TlsCluster;
-import io.raftlock.testkit.host.ProgramFailedException;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.cluster.TlsCluster;
+import io.raftlock.harness.host.ProgramFailedException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.raftlock.bench.tls;
 
 import io.raftlock.bench.load.MarkdownTable;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.host.Programs;
 
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;

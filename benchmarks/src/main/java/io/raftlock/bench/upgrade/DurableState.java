@@ -8,7 +8,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
-import io.raftlock.testkit.cluster.Distribution;
+import io.raftlock.harness.cluster.Distribution;
 
 import java.time.Duration;
 import java.util.regex.Matcher;

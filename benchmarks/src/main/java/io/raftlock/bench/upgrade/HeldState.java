@@ -7,7 +7,7 @@ import io.raftlock.client.LockDetails;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockInfo;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,15 +2,15 @@ package io.raftlock.bench.upgrade;
 
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.ClusterStatus;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.cluster.NodeSpec;
+import io.raftlock.harness.cluster.NodeYaml;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.ClusterStatus;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.cluster.NodeSpec;
-import io.raftlock.testkit.cluster.NodeYaml;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.ServerProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

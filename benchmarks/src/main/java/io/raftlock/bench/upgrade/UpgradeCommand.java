@@ -4,9 +4,9 @@ import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.Await;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -2,12 +2,12 @@ package io.raftlock.bench.peer;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.Test;
 

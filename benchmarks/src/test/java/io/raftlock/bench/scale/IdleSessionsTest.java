@@ -2,11 +2,11 @@ package io.raftlock.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.ScriptedNode;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.testkit.cluster.ScriptedNode;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 

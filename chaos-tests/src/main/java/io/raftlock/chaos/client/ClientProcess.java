@@ -4,7 +4,7 @@ import io.raftlock.chaos.fault.Victim;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.store.StoreDesk;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.NodeConnection;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.testkit.cluster.NodeConnection;
+import io.raftlock.harness.cluster.NodeConnection;
 
 import java.io.IOException;
 import java.time.Duration;

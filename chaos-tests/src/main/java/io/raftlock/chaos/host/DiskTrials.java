@@ -1,6 +1,6 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.Cleanup;
+import io.raftlock.harness.host.Cleanup;
 
 import java.io.IOException;
 import java.nio.file.Files;

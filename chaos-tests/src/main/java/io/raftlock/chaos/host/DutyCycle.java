@@ -1,6 +1,6 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.ProcessIdentity;
+import io.raftlock.harness.host.ProcessIdentity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.Reason;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Reason;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

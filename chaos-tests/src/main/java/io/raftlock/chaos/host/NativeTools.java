@@ -1,7 +1,7 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.ProgramFailedException;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.ProgramFailedException;
+import io.raftlock.harness.host.Programs;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Programs;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,13 +1,13 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Cgroups;
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Leftover;
-import io.raftlock.testkit.host.ProcessStat;
-import io.raftlock.testkit.host.ProgramFailedException;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.TearDown;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Cgroups;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Leftover;
+import io.raftlock.harness.host.ProcessStat;
+import io.raftlock.harness.host.ProgramFailedException;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.TearDown;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

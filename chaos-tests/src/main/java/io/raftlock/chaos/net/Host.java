@@ -1,6 +1,6 @@
 package io.raftlock.chaos.net;
 
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

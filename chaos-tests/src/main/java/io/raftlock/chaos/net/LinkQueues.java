@@ -1,6 +1,6 @@
 package io.raftlock.chaos.net;
 
-import io.raftlock.testkit.net.Ports;
+import io.raftlock.harness.net.Ports;
 
 import java.util.Map;
 import java.util.Set;

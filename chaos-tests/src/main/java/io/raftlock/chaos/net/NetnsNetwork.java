@@ -2,9 +2,9 @@ package io.raftlock.chaos.net;
 
 import io.raftlock.chaos.host.Capabilities;
 import io.raftlock.chaos.host.Capability;
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.net.NetnsLayout;
-import io.raftlock.testkit.net.Port;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.net.NetnsLayout;
+import io.raftlock.harness.net.Port;
 
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.net;
 
-import io.raftlock.testkit.net.Port;
-import io.raftlock.testkit.net.Ports;
+import io.raftlock.harness.net.Port;
+import io.raftlock.harness.net.Ports;
 
 import java.util.Map;
 import java.util.Set;

@@ -5,11 +5,11 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.host.DataFolder;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.harness.cluster.NodeYaml;
+import io.raftlock.harness.host.ProgramFailedException;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.server.ExitCode;
-import io.raftlock.testkit.cluster.NodeYaml;
-import io.raftlock.testkit.host.ProgramFailedException;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.ServerProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

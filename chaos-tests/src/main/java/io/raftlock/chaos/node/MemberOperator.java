@@ -7,7 +7,7 @@ import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,10 @@ import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.harness.cluster.ClusterOperator;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.ClusterOperator;
 
 import java.time.Duration;
 import java.util.Arrays;

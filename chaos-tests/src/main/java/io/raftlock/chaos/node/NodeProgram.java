@@ -1,8 +1,8 @@
 package io.raftlock.chaos.node;
 
 import io.raftlock.chaos.net.Host;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Programs;
 
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.raftlock.chaos.node;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.NodeConnection;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;
 import java.io.IOException;

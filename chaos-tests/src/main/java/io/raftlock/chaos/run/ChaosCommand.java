@@ -6,8 +6,8 @@ import io.raftlock.chaos.host.HostProbe;
 import io.raftlock.chaos.schedule.FaultKind;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Schedules;
-import io.raftlock.testkit.cluster.Distribution;
-import io.raftlock.testkit.host.Cleanup;
+import io.raftlock.harness.cluster.Distribution;
+import io.raftlock.harness.host.Cleanup;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.report.Report;
-import io.raftlock.testkit.host.Folders;
+import io.raftlock.harness.host.Folders;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.raftlock.chaos.host.ProcessControl;
 import io.raftlock.chaos.net.LoopbackNetwork;
 import io.raftlock.chaos.net.NetnsNetwork;
 import io.raftlock.chaos.net.Network;
-import io.raftlock.testkit.host.Cleanup;
+import io.raftlock.harness.host.Cleanup;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,10 +9,10 @@ import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.store.FencedStore;
 import io.raftlock.chaos.store.StoreDesk;
-import io.raftlock.testkit.cluster.NodeProcess;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ProcessStat;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ProcessStat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -1,10 +1,10 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import java.util.ArrayList;
 import java.util.HashMap;

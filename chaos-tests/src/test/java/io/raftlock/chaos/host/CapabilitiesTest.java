@@ -3,9 +3,9 @@ package io.raftlock.chaos.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.testkit.host.ProgramFailedException;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.Reason;
+import io.raftlock.harness.host.ProgramFailedException;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Reason;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.host;
 
 import io.raftlock.chaos.Patience;
-import io.raftlock.testkit.host.Programs;
+import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.raftlock.chaos.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.testkit.host.Cgroups;
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Mounts;
-import io.raftlock.testkit.host.ProcessIdentity;
+import io.raftlock.harness.host.Cgroups;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Mounts;
+import io.raftlock.harness.host.ProcessIdentity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.chaos.Patience;
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.Mounts;
-import io.raftlock.testkit.host.Programs;
-import io.raftlock.testkit.host.TearDown;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Mounts;
+import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.TearDown;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.chaos.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Cleanup;
-import io.raftlock.testkit.host.ProgramFailedException;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.ProgramFailedException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlock.chaos.host.Capability;
 import io.raftlock.chaos.host.ChildJvm;
 import io.raftlock.chaos.host.Machine;
-import io.raftlock.testkit.host.Cleanup;
+import io.raftlock.harness.host.Cleanup;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

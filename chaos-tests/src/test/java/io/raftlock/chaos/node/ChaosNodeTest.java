@@ -9,7 +9,7 @@ import io.raftlock.chaos.history.Event.NodeEnded;
 import io.raftlock.chaos.history.Event.NodeStarted;
 import io.raftlock.chaos.history.Event.Noted;
 import io.raftlock.chaos.net.Host;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

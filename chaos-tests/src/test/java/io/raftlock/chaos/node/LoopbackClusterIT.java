@@ -12,11 +12,11 @@ import io.raftlock.chaos.ledger.JournalSource;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.LoopbackNetwork;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.Test;
 

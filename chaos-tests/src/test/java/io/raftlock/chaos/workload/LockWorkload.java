@@ -4,7 +4,7 @@ import io.raftlock.chaos.history.History;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionListener;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.raftlock.chaos.workload;
 
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.PlainSession;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

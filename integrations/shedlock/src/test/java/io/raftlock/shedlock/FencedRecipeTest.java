@@ -8,8 +8,8 @@ import io.raftlock.client.FencingToken;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;

@@ -3,8 +3,8 @@ package io.raftlock.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import net.javacrumbs.shedlock.core.LockExtender;
 import net.javacrumbs.shedlock.core.LockProvider;

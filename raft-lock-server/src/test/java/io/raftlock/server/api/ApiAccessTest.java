@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.MessageCodec;
@@ -20,7 +21,6 @@ import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 import io.raftlock.server.tls.TrialAuthority;
-import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 
 import org.junit.jupiter.api.AfterAll;

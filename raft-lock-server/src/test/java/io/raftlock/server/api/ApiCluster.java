@@ -1,11 +1,11 @@
 package io.raftlock.server.api;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.ServerConfig;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

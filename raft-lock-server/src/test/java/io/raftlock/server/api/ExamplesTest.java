@@ -3,10 +3,10 @@ package io.raftlock.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

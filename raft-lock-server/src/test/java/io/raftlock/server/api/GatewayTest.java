@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
@@ -15,7 +16,6 @@ import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
-import io.raftlock.testkit.cluster.ScriptedNode;
 
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import java.net.URI;
 import java.net.URLEncoder;

@@ -2,8 +2,8 @@ package io.raftlock.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

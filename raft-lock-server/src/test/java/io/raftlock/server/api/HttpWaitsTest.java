@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.Meters;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
 import io.raftlock.server.api.Http.Answer;
-import io.raftlock.testkit.cluster.Meters;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,9 +2,9 @@ package io.raftlock.server.api;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.ServerProcess;
 
 import java.io.IOException;
 import java.net.InetAddress;

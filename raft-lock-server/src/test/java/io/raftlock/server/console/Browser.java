@@ -2,12 +2,12 @@ package io.raftlock.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.AdminPage;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.server.Installed;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.cluster.AdminPage;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
-import io.raftlock.testkit.host.ServerProcess;
 
 import org.openqa.selenium.By;
 import org.openqa.selenium.ImmutableCapabilities;

@@ -6,12 +6,12 @@ import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.QueuePosition;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;

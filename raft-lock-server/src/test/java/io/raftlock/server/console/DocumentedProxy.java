@@ -2,9 +2,9 @@ package io.raftlock.server.console;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.LoopbackPorts;
 
 import java.io.IOException;
 import java.net.URI;

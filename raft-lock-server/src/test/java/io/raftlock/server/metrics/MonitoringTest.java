@@ -7,15 +7,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import io.raftlock.client.LockGrant;
+import io.raftlock.harness.cluster.AdminPage;
+import io.raftlock.harness.cluster.Meters;
+import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.cluster.PlainSession;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Installed;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.cluster.AdminPage;
-import io.raftlock.testkit.cluster.Meters;
-import io.raftlock.testkit.cluster.NodeConnection;
-import io.raftlock.testkit.cluster.PlainSession;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Programs;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;

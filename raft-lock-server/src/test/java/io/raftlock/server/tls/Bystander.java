@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 
 import java.util.ArrayList;
 import java.util.List;

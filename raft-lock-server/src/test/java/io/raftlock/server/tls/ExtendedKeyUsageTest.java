@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Preflight;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
 import io.raftlock.server.config.ServerConfig.Tls;
-import io.raftlock.testkit.host.LoopbackPorts;
 import io.raftlock.tls.Identity;
 
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.raftlock.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.cli.WireTap;
-import io.raftlock.testkit.host.LoopbackPorts;
+import io.raftlock.harness.host.LoopbackPorts;
 
 import org.junit.jupiter.api.Test;
 

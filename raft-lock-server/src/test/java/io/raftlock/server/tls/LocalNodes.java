@@ -3,6 +3,11 @@ package io.raftlock.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeSpec;
+import io.raftlock.harness.cluster.NodeYaml;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
@@ -11,11 +16,6 @@ import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.testkit.cluster.NodeSpec;
-import io.raftlock.testkit.cluster.NodeYaml;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.LoopbackPorts;
 import io.raftlock.tls.Identity;
 
 import java.io.IOException;

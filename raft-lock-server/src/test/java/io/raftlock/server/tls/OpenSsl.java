@@ -2,8 +2,8 @@ package io.raftlock.server.tls;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Programs;
 
 import java.io.File;
 import java.nio.file.Files;

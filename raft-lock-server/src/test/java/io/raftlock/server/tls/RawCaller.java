@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.MessageCodec;
@@ -16,7 +17,6 @@ import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.cluster.NodeConnection;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

@@ -5,10 +5,10 @@ import static io.raftlock.server.tls.TrialFiles.YESTERDAY;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 import io.raftlock.server.config.ServerConfig.Tls;
-import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.Reloaded;
 

@@ -3,11 +3,11 @@ package io.raftlock.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.Reloaded;
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 import io.raftlock.server.raft.transport.RaftFrames;
 import io.raftlock.server.raft.transport.RaftMessage;
-import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 
 import org.assertj.core.api.Assertions;

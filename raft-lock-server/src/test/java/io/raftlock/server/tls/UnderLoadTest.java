@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockRefusedException;
+import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.Patience;
-import io.raftlock.testkit.host.Await;
 import io.raftlock.tls.Identity;
 
 import org.junit.jupiter.api.Test;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.Await;
-import io.raftlock.testkit.host.Folders;
-import io.raftlock.testkit.host.ServerProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.ServerProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

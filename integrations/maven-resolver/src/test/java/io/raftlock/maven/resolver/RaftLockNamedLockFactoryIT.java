@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.ClusterUnavailableException;
-import io.raftlock.testkit.cluster.ProcessCluster;
-import io.raftlock.testkit.host.LoopbackPorts;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.LoopbackPorts;
 
 import org.eclipse.aether.named.NamedLock;
 import org.eclipse.aether.named.NamedLockKey;

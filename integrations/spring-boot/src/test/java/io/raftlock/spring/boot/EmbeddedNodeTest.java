@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.embedded.EmbeddedNodeException;
-import io.raftlock.testkit.host.LoopbackPorts;
+import io.raftlock.harness.host.LoopbackPorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

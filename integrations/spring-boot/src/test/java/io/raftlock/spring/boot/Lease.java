@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import org.springframework.test.util.ReflectionTestUtils;
 

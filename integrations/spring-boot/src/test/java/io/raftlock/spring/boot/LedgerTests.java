@@ -1,7 +1,7 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

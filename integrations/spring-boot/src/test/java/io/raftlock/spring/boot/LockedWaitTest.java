@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.InMemoryCluster;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -7,8 +7,8 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
 import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.StaleTokenException;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

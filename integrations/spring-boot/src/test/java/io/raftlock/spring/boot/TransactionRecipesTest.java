@@ -9,7 +9,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.StaleTokenException;
 import io.raftlock.client.guard.TableGuard;
-import io.raftlock.testkit.host.Await;
+import io.raftlock.harness.host.Await;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.LockInfo;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.guard.TableGuard;
+import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
-import io.raftlock.testkit.host.Await;
 
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;

@@ -1,0 +1,74 @@
+package io.raftlock.harness.cluster;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response.NodeStatus;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the nodes of a cluster answered when they were asked for their status.
+ *
+ * @param asked how many nodes were asked
+ * @param nodes those that answered
+ */
+public record ClusterStatus(int asked, List<NodeStatus> nodes) {
+    private static final Duration BOUND = Duration.ofSeconds(2);
+
+    public ClusterStatus {
+        nodes = List.copyOf(nodes);
+    }
+
+    /**
+     * Asks all nodes, one after the other.
+     *
+     * @param endpoints host:port of each
+     */
+    public static ClusterStatus of(List<String> endpoints) {
+        return new ClusterStatus(
+                endpoints.size(),
+                endpoints.stream().flatMap(each -> ofNode(each).stream()).toList());
+    }
+
+    /** Asks one node; empty if it does not answer. */
+    public static Optional<NodeStatus> ofNode(String endpoint) {
+        try (NodeConnection connection = NodeConnection.open(endpoint, BOUND)) {
+            return connection.call(new Request.Status()) instanceof NodeStatus status
+                    ? Optional.of(status)
+                    : Optional.empty();
+        } catch (IOException notThere) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the leader; of two, that of the higher term: the other has yet to step down. */
+    public Optional<NodeStatus> leader() {
+        return nodes.stream()
+                .filter(status -> status.role().equals("LEADER"))
+                .max(Comparator.comparingLong(NodeStatus::term));
+    }
+
+    /** Whether all that were asked know the same leader. */
+    public boolean hasOneLeader() {
+        return isComplete()
+                && nodes.stream().map(NodeStatus::leaderId).distinct().count() == 1
+                && !nodes.get(0).leaderId().isEmpty();
+    }
+
+    /** Whether all that were asked have the same state at the same applied index. */
+    public boolean isInSync() {
+        return isComplete()
+                && nodes.stream()
+                                .map(status -> status.appliedIndex() + " " + status.digest())
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    private boolean isComplete() {
+        return nodes.size() == asked;
+    }
+}

@@ -1,0 +1,243 @@
+package io.raftlock.harness.cluster;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A plain connection to one node: it follows no leader, retries nothing and renews nothing. Any
+ * number of requests may be in flight. For use by any thread; all connections of a process share
+ * one I/O thread, on which futures complete.
+ */
+public final class NodeConnection implements AutoCloseable {
+    private static final EventLoopGroup IO =
+            new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
+
+    private final AtomicLong lastCall = new AtomicLong();
+    private final Channel channel;
+    private final Receiver receiver;
+    private final Duration bound;
+
+    /** A response that no request asked for, and when it arrived. */
+    public record Push(Response response, long nanos) {}
+
+    private NodeConnection(Channel channel, Receiver receiver, Duration bound) {
+        this.channel = channel;
+        this.receiver = receiver;
+        this.bound = bound;
+    }
+
+    /**
+     * Connects to a node and agrees on the version that clients speak.
+     *
+     * @param endpoint host:port
+     * @param bound on connecting, and on each {@link #call}
+     */
+    public static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound) {
+        return connect(endpoint, bound, ProtocolLimits.VERSION);
+    }
+
+    /**
+     * Connects to a node and agrees on a version of the protocol.
+     *
+     * @param endpoint host:port
+     * @param bound on connecting, and on each {@link #call}
+     */
+    static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound, int version) {
+        CompletableFuture<NodeConnection> connected = new CompletableFuture<>();
+        Receiver receiver = new Receiver();
+        var unused =
+                new Bootstrap()
+                        .group(IO)
+                        .channel(NioSocketChannel.class)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(
+                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                Math.toIntExact(bound.toMillis()))
+                        .handler(receiver.initializer())
+                        .connect(address(endpoint))
+                        .addListener(
+                                (ChannelFutureListener)
+                                        done -> {
+                                            if (done.isSuccess()) {
+                                                connected.complete(
+                                                        new NodeConnection(
+                                                                done.channel(), receiver, bound));
+                                            } else {
+                                                connected.completeExceptionally(done.cause());
+                                            }
+                                        });
+        return connected.thenCompose(
+                connection ->
+                        connection
+                                .ask(new Request.Hello(version, version), Response.Welcome.class)
+                                .thenApply(done -> connection));
+    }
+
+    /**
+     * Connects to a node, agrees on the version and waits for both.
+     *
+     * @param endpoint host:port
+     * @param bound on this, and on each {@link #call}
+     * @throws IOException if it does not succeed in time
+     */
+    public static NodeConnection open(String endpoint, Duration bound) throws IOException {
+        CompletableFuture<NodeConnection> connected = connect(endpoint, bound);
+        try {
+            return await(connected, bound);
+        } catch (IOException e) {
+            // One that is late is of no use to anyone.
+            connected.thenAccept(NodeConnection::close);
+            throw new IOException("cannot connect to " + endpoint, e);
+        }
+    }
+
+    private static InetSocketAddress address(String endpoint) {
+        int colon = endpoint.lastIndexOf(':');
+        return new InetSocketAddress(
+                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+    }
+
+    /** Sends the request; fails if the connection breaks before the answer. */
+    public CompletableFuture<Response> ask(Request request) {
+        long call = lastCall.incrementAndGet();
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        receiver.calls.put(call, answer);
+        var unused =
+                channel.writeAndFlush(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, call, request))
+                        .addListener(
+                                sent -> {
+                                    if (!sent.isSuccess()) {
+                                        receiver.calls.remove(call);
+                                        answer.completeExceptionally(sent.cause());
+                                    }
+                                });
+        return answer;
+    }
+
+    /** As {@link #ask(Request)}; fails with an {@link IllegalStateException} if refused. */
+    public <T extends Response> CompletableFuture<T> ask(Request request, Class<T> expected) {
+        return ask(request).thenApply(answer -> as(expected, answer));
+    }
+
+    /**
+     * Sends the request and waits for the answer.
+     *
+     * @throws IOException if the connection breaks, or there is no answer within the bound
+     */
+    public Response call(Request request) throws IOException {
+        return await(ask(request), bound);
+    }
+
+    private static <T> T await(CompletableFuture<T> result, Duration bound) throws IOException {
+        try {
+            return result.get(bound.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException("the connection broke", e.getCause());
+        } catch (TimeoutException e) {
+            throw new IOException("no answer within " + bound.toMillis() + " ms", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    /**
+     * Returns the answer as what it has to be.
+     *
+     * @throws IllegalStateException if it is something else
+     */
+    public static <T extends Response> T as(Class<T> expected, Response answer) {
+        if (!expected.isInstance(answer)) {
+            throw new IllegalStateException(
+                    "expected %s, but the answer was %s"
+                            .formatted(expected.getSimpleName(), answer));
+        }
+        return expected.cast(answer);
+    }
+
+    /** Returns the queue of pushes, the oldest first; callers take from it. */
+    public BlockingQueue<Push> pushes() {
+        return receiver.pushes;
+    }
+
+    public boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    /** Has an action run when the connection is closed, from whichever side. */
+    public void onClose(Runnable action) {
+        channel.closeFuture().addListener(closed -> action.run());
+    }
+
+    /** Closes the connection without waiting for that. */
+    @Override
+    public void close() {
+        channel.close();
+    }
+
+    private static final class Receiver extends SimpleChannelInboundHandler<ResponseFrame> {
+        private final Map<Long, CompletableFuture<Response>> calls = new ConcurrentHashMap<>();
+        private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
+
+        ChannelInitializer<Channel> initializer() {
+            return new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel opened) {
+                    FramePipeline.addClientHandlers(opened.pipeline());
+                    opened.pipeline().addLast(Receiver.this);
+                }
+            };
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
+            if (frame.isPush()) {
+                pushes.add(new Push(frame.response(), System.nanoTime()));
+                return;
+            }
+            CompletableFuture<Response> answer = calls.remove(frame.callId());
+            if (answer != null) {
+                answer.complete(frame.response());
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            IOException closed = new IOException("the connection is closed");
+            calls.values().forEach(answer -> answer.completeExceptionally(closed));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.raftlock.harness.cluster;
+
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.protocol.Response.NodeStatus;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/**
+ * Nodes that are processes of their own, on free ports of 127.0.0.1 and in a folder of their own.
+ * Closing it ends them all; the folder with their logs stays. Not for use by several threads at
+ * once, except {@link #endpoints} and {@link #status}.
+ */
+public final class ProcessCluster implements AutoCloseable {
+    private static final Duration BOUND = Duration.ofMinutes(3);
+    private static final int LOG_LINES_SHOWN = 60;
+
+    private final Distribution distribution = Distribution.find();
+    private final LoopbackPorts ports = new LoopbackPorts();
+    private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
+    private final Path folder;
+    private final List<String> yaml;
+    private final List<String> jvmFlags;
+
+    private ProcessCluster(Path folder, List<String> yaml, List<String> jvmFlags) {
+        this.folder = folder.toAbsolutePath().normalize();
+        this.yaml = List.copyOf(yaml);
+        this.jvmFlags = List.copyOf(jvmFlags);
+    }
+
+    /**
+     * Lays out a cluster of nodes n1, n2, … and starts none of them. They have small heaps, and
+     * start fast.
+     *
+     * @param folder is emptied, and holds a folder for each node
+     * @param yaml further lines for each configuration file
+     */
+    public static ProcessCluster layOut(Path folder, int size, List<String> yaml) {
+        return layOut(folder, size, yaml, NodeProcess.JVM_FLAGS);
+    }
+
+    /** As {@link #layOut(Path, int, List)}, with other flags for the nodes' JVMs. */
+    public static ProcessCluster layOut(
+            Path folder, int size, List<String> yaml, List<String> jvmFlags) {
+        ProcessCluster cluster = new ProcessCluster(folder, yaml, jvmFlags);
+        List<NodeSpec> specs = new ArrayList<>();
+        for (int i = 1; i <= size; i++) {
+            specs.add(cluster.spec(i));
+        }
+        try {
+            Folders.delete(cluster.folder);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        specs.forEach(spec -> cluster.add(spec, specs));
+        return cluster;
+    }
+
+    /**
+     * Lays out one more node, which knows the nodes that run, and does not start it. It becomes a
+     * member when the cluster is asked to add it.
+     */
+    public NodeProcess layOutNext() {
+        List<NodeSpec> members = new ArrayList<>();
+        nodes.stream().filter(NodeProcess::isRunning).forEach(node -> members.add(node.spec()));
+        NodeSpec spec = spec(nodes.size() + 1);
+        members.add(spec);
+        return add(spec, members);
+    }
+
+    private NodeSpec spec(int number) {
+        String id = "n" + number;
+        return NodeSpec.on(ports, id, folder.resolve(id));
+    }
+
+    private NodeProcess add(NodeSpec spec, List<NodeSpec> members) {
+        try {
+            Files.createDirectories(spec.folder());
+            Files.writeString(spec.configFile(), NodeYaml.of(spec, members, yaml));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        NodeProcess node = new NodeProcess(distribution, spec, jvmFlags);
+        nodes.add(node);
+        return node;
+    }
+
+    /** Starts all nodes that do not run and waits until one leads and the rest follow it. */
+    public void start() {
+        nodes.stream().filter(node -> !node.isRunning()).forEach(NodeProcess::start);
+        Await.until(
+                "all nodes know the leader",
+                BOUND,
+                () -> ClusterStatus.of(List.of(endpoints())).hasOneLeader());
+    }
+
+    public List<NodeProcess> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    public NodeProcess node(String id) {
+        return nodes.stream()
+                .filter(node -> node.spec().id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no node " + id));
+    }
+
+    /** Returns the addresses for clients. */
+    public String[] endpoints() {
+        return nodes.stream().map(node -> node.spec().clientAddress()).toArray(String[]::new);
+    }
+
+    /** Asks the nodes that run for their status. */
+    public ClusterStatus status() {
+        return ClusterStatus.of(
+                nodes.stream()
+                        .filter(NodeProcess::isRunning)
+                        .map(node -> node.spec().clientAddress())
+                        .toList());
+    }
+
+    /** Waits until a node leads. */
+    public NodeProcess awaitLeader(Duration bound) {
+        return node(Await.value("a node leads", bound, () -> status().leader()).nodeId());
+    }
+
+    /** Waits until a node leads, and returns another. */
+    public NodeProcess awaitFollower(Duration bound) {
+        NodeProcess leader = awaitLeader(bound);
+        return nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
+    }
+
+    /** Waits until all nodes that run have the same state at the same position, and returns it. */
+    public NodeStatus awaitAgreement() {
+        return Await.value(
+                        "all nodes that run have one digest at one applied index",
+                        BOUND,
+                        () -> Optional.of(status()).filter(ClusterStatus::isInSync))
+                .nodes()
+                .get(0);
+    }
+
+    /** Returns the end of each node's log, for the report of a failure. */
+    public String logTails() {
+        return nodes.stream()
+                .map(
+                        node ->
+                                "---- %s%n%s%n"
+                                        .formatted(node.logFile(), node.logTail(LOG_LINES_SHOWN)))
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(NodeProcess::close);
+    }
+}

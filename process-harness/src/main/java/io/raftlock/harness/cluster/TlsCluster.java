@@ -1,0 +1,86 @@
+package io.raftlock.harness.cluster;
+
+import io.raftlock.harness.host.Programs;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Nodes as processes that speak TLS alone, set up with the commands of operators. */
+public final class TlsCluster implements AutoCloseable {
+    private static final Duration BOUND = Duration.ofMinutes(3);
+
+    private final ProcessCluster cluster;
+    private final Path files;
+
+    /** Starts nothing yet. What the folder had is deleted. */
+    public TlsCluster(Path folder, int size, List<String> jvmFlags) {
+        files = folder.toAbsolutePath().resolve("tls");
+        cluster =
+                ProcessCluster.layOut(
+                        folder,
+                        size,
+                        List.of(
+                                "admin-secret: " + UUID.randomUUID(),
+                                "tls: {certificate: ../tls/node.pem, key: ../tls/node.key, authority: ../tls/ca.pem}"),
+                        jvmFlags);
+    }
+
+    /** Starts nothing yet of one small node. */
+    public TlsCluster(Path folder) {
+        this(folder, 1, NodeProcess.JVM_FLAGS);
+    }
+
+    /**
+     * Makes certificates, also one for the user "client", starts the nodes and waits for a leader.
+     */
+    public void start() {
+        run(
+                Stream.of(
+                        "certs",
+                        "--out",
+                        files.toString(),
+                        "node=" + NodeSpec.HOST,
+                        "--client",
+                        "client"));
+        nodes().forEach(NodeProcess::start);
+        command("status", "--wait", "150s");
+    }
+
+    /** Runs a command as an administrator, and returns the last line that it has printed. */
+    public String command(String... words) {
+        String config = nodes().get(0).spec().configFile().toString();
+        return run(Stream.concat(Stream.of(words), Stream.of("--config", config)))
+                .lines()
+                .reduce("", (former, last) -> last);
+    }
+
+    private static String run(Stream<String> words) {
+        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
+        command.addAll(NodeProcess.JVM_FLAGS);
+        command.addAll(List.of("-jar", Distribution.find().jar().toString()));
+        words.forEach(command::add);
+        return Programs.check(BOUND, command, "");
+    }
+
+    /** Returns one of ca.pem, client.pem and client.key. */
+    public Path file(String name) {
+        return files.resolve(name);
+    }
+
+    public List<NodeProcess> nodes() {
+        return cluster.nodes();
+    }
+
+    public String[] endpoints() {
+        return cluster.endpoints();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

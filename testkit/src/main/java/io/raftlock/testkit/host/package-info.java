@@ -1,5 +1,0 @@
-/** Programs, ports and files of this machine: waiting for them, and cleaning up. */
-@NullMarked
-package io.raftlock.testkit.host;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Hosts that are network namespaces of this machine. */
-@NullMarked
-package io.raftlock.testkit.net;
-
-import org.jspecify.annotations.NullMarked;
