@@ -248,19 +248,19 @@ class ArchitectureTest {
                     .resideInAPackage("io.raftlock.server")
                     .allowEmptyShould(true);
 
+    /**
+     * Each package is a slice of its own, so that a cycle through a parent package counts too. The
+     * client's packages have their rules in its module.
+     */
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.raftlock.server.(*)..")
+            slices().matching("io.raftlock.(**)")
+                    .that(
+                            describe(
+                                    "are not the client's",
+                                    slice -> !slice.getNamePart(1).startsWith("client")))
                     .should()
-                    .beFreeOfCycles()
-                    .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule partsOfTheEngineHaveNoCycles =
-            slices().matching("io.raftlock.server.raft.(*)..")
-                    .should()
-                    .beFreeOfCycles()
-                    .allowEmptyShould(true);
+                    .beFreeOfCycles();
 
     /** Of this server's packages, the one may use only the others. */
     private static ArchRule serverDependencies(String from, String... to) {

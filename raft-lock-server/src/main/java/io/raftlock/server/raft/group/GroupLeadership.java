@@ -8,9 +8,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.GroupMetrics;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
+import io.raftlock.server.raft.membership.GroupSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

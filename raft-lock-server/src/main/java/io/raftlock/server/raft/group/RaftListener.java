@@ -2,9 +2,9 @@ package io.raftlock.server.raft.group;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.TransportSettings;
 

@@ -3,7 +3,6 @@ package io.raftlock.server.raft.membership;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;

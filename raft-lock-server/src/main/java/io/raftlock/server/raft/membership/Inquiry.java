@@ -2,7 +2,6 @@ package io.raftlock.server.raft.membership;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.transport.Introducer;
 

@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Polling;

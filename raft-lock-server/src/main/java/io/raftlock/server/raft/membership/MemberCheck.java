@@ -1,6 +1,5 @@
 package io.raftlock.server.raft.membership;
 
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 

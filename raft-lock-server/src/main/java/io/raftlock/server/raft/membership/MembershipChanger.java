@@ -15,7 +15,6 @@ import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;

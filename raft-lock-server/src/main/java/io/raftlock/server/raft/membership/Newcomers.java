@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.server.lock.MemberRecord;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Outcome;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Polling;
+import io.raftlock.server.raft.membership.GroupSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -13,8 +13,8 @@ import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.Member;
+import io.raftlock.server.raft.membership.GroupSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

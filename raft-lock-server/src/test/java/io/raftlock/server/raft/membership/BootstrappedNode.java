@@ -1,7 +1,6 @@
 package io.raftlock.server.raft.membership;
 
 import io.raftlock.server.lock.MemberRecord;
-import io.raftlock.server.raft.GroupSettings;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.DataDirectory;
 

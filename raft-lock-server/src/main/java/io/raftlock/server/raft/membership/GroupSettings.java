@@ -1,5 +1,8 @@
-package io.raftlock.server.raft;
+package io.raftlock.server.raft.membership;
 
+import io.raftlock.server.raft.Member;
+import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.Tuning;
 import io.raftlock.server.raft.transport.LinkFaults;
 import io.raftlock.server.raft.transport.TransportSecurity;
 
