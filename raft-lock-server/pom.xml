@@ -171,7 +171,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- The sabotages, which the chaos tests run clusters with. -->
+            <!-- The sabotages, which the chaos tests run clusters with, and the node for the client's tests. -->
             <id>mutations</id>
             <goals>
               <goal>test-jar</goal>
@@ -179,6 +179,8 @@
             <configuration>
               <includes>
                 <include>io/raftlock/server/mutation/**</include>
+                <include>io/raftlock/server/simulation/Scheduler.class</include>
+                <include>io/raftlock/server/simulation/VirtualNode*.class</include>
               </includes>
             </configuration>
           </execution>

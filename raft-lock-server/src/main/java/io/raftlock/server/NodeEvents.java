@@ -8,49 +8,27 @@ import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.metrics.ServerMetrics;
-import io.raftlock.server.net.FrontEnd;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.SessionTicker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.concurrent.Executor;
-
-/** Passes events of the log on to the tick thread and the front end. Runs on the apply thread. */
+/** Passes the events of the log on, and logs and counts them. Runs on the apply thread. */
 final class NodeEvents implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 
-    private final ClusterClock clock;
-    private final SessionTicker ticker;
-    private final Executor tickThread;
-    private final FrontEnd frontEnd;
+    private final LogListener service;
     private final ServerMetrics metrics;
     private boolean leading;
-    private long leadingTerm;
 
-    NodeEvents(
-            ClusterClock clock,
-            SessionTicker ticker,
-            Executor tickThread,
-            FrontEnd frontEnd,
-            ServerMetrics metrics) {
-        this.clock = clock;
-        this.ticker = ticker;
-        this.tickThread = tickThread;
-        this.frontEnd = frontEnd;
+    NodeEvents(LogListener service, ServerMetrics metrics) {
+        this.service = service;
         this.metrics = metrics;
-        frontEnd.measureAcquires(metrics::acquired);
-        frontEnd.measureLists(metrics::listRead);
     }
 
     @Override
     public void leaderStarted(long term, Snapshot state) {
-        long nowNanos = System.nanoTime();
-        clock.start(term, state.clockMillis(), nowNanos);
         leading = true;
-        leadingTerm = term;
-        tickThread.execute(() -> ticker.lead(term, state.sessions(), System.nanoTime()));
+        service.leaderStarted(term, state);
         LOG.info(
                 "leads term {} from log index {} on, with {} sessions and {} locks held",
                 term,
@@ -61,23 +39,20 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void leaderReady() {
-        frontEnd.leaderStarted(leadingTerm);
-        frontEnd.leaderHeard();
+        service.leaderReady();
     }
 
     @Override
     public void leaderHeard(String memberId) {
-        frontEnd.leaderHeard();
+        service.leaderHeard(memberId);
         LOG.info("follows {}", memberId);
     }
 
     @Override
     public void leaderStopped() {
+        service.leaderStopped();
         if (leading) {
             leading = false;
-            clock.stop(System.nanoTime());
-            tickThread.execute(ticker::follow);
-            frontEnd.leaderStopped();
             LOG.info("leads no more");
         }
     }
@@ -90,34 +65,19 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void applied(long index, Applied applied) {
-        // Only the leader has sessions connected to it, and measures their time.
+        service.applied(index, applied);
         if (leading) {
-            applied.notices().forEach(this::passOn);
+            applied.notices().forEach(NodeEvents::log);
             applied.heldMillis().forEach(metrics::held);
         }
     }
 
-    private void passOn(Notice notice) {
-        switch (notice.kind()) {
-            case SESSION_STARTED -> sessionStarted((Notice.SessionStarted) notice);
-            case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
-            case WAITER_GRANTED, WAITER_REFUSED, HOLD_ENDED, HOLD_RECALLED -> {}
+    private static void log(Notice notice) {
+        if (notice instanceof Notice.SessionStarted started) {
+            LOG.info("session {} opened by {}", started.session(), text(started.client()));
+        } else if (notice instanceof Notice.SessionEnded ended) {
+            LOG.info("session {} ended: {}", ended.session(), ended.reason());
         }
-        frontEnd.tell(notice);
-    }
-
-    private void sessionStarted(Notice.SessionStarted started) {
-        tickThread.execute(
-                () ->
-                        ticker.sessionStarted(
-                                started.session(), started.ttlMillis(), System.nanoTime()));
-        LOG.info("session {} opened by {}", started.session(), text(started.client()));
-    }
-
-    private void sessionEnded(Notice.SessionEnded ended) {
-        tickThread.execute(() -> ticker.sessionEnded(ended.session()));
-
-        LOG.info("session {} ended: {}", ended.session(), ended.reason());
     }
 
     private static String text(ClientMetadata client) {
@@ -130,6 +90,6 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void batchEnded() {
-        frontEnd.flush();
+        service.batchEnded();
     }
 }

@@ -12,16 +12,14 @@ import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.ClientListener;
-import io.raftlock.server.net.ConnectedSessions;
 import io.raftlock.server.net.FrontEnd;
+import io.raftlock.server.net.LockService;
 import io.raftlock.server.net.StateLimit;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.group.RaftGroup;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
-import io.raftlock.server.session.SessionTicker;
+import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.session.TickLoop;
 import io.raftlock.server.tls.NodeTls;
 
@@ -163,35 +161,22 @@ public final class RaftLockServer implements AutoCloseable {
         if (config.apiAddress().isPresent()) {
             openApi(config.apiAddress().get(), administrator);
         }
-        LeaderTime time = new LeaderTime(System.nanoTime());
-        ClusterClock clock = new ClusterClock();
-        ConnectedSessions sessions = new ConnectedSessions(time);
-        SessionTicker ticker =
-                new SessionTicker(group, sessions, clock, time, tickLoop, System.nanoTime());
-        FrontEnd frontEnd =
-                new FrontEnd(
-                        description,
-                        administrator,
-                        group,
-                        clock,
-                        time,
-                        sessions,
-                        ticker::keepAlive,
-                        stateLimitBytes);
-        tickLoop.start(
-                nowNanos -> {
-                    long waitNanos = ticker.turn(nowNanos);
-                    frontEnd.tick();
-                    return waitNanos;
-                });
+        NodeClock clock = new NodeClock(System::nanoTime);
+        LockService service =
+                new LockService(
+                        description, administrator, group, clock, tickLoop, stateLimitBytes);
+        FrontEnd frontEnd = service.frontEnd();
+        frontEnd.measureAcquires(metrics::acquired);
+        frontEnd.measureLists(metrics::listRead);
+        tickLoop.start(service::turn);
         // Before the log, so that a node that waits for the others to bootstrap can answer for its
         // status.
         listener.open(frontEnd);
         exposure.warn();
         group.start(
-                new NodeEvents(clock, ticker, tickLoop, frontEnd, metrics),
+                new NodeEvents(service, metrics),
                 EntryObserver.onClassPath(),
-                () -> clock.millis(System.nanoTime()));
+                clock::clusterMillis);
         if (config.members().size() > 1) {
             ClassPreloader.loadInBackground();
         }

@@ -109,6 +109,23 @@ class ArchitectureTest {
                                     access -> access.getName().equals("nanoTime")))
                     .allowEmptyShould(true);
 
+    /**
+     * The exceptions own real threads and sockets, or read the clock for logs and metrics alone.
+     */
+    @ArchTest
+    static final ArchRule whatTheSimulationRunsReadsTheClockThatItIsGiven =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(SESSION, NET)
+                    .and()
+                    .haveNameNotMatching(
+                            ".*[.](TickLoop|ClientListener|AuditLog|MemoryGuard|Listing)([$].*)?")
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it reads the system's clock",
+                                    access -> access.getName().equals("nanoTime")));
+
     /** However it is read: calls and method references are both accesses. */
     @ArchTest
     static final ArchRule noWallClockWhereTimeDecides =

@@ -7,11 +7,8 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
+import io.raftlock.server.log.LogListener;
 import io.raftlock.server.metrics.ServerMetrics;
-import io.raftlock.server.net.ConnectedSessions;
-import io.raftlock.server.net.FrontEnd;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,21 +40,9 @@ class NodeEventsTest {
     }
 
     private static String lineOf(ClientMetadata client) {
-        LeaderTime time = new LeaderTime(System.nanoTime());
-        ClusterClock clock = new ClusterClock();
-        FrontEnd frontEnd =
-                new FrontEnd(
-                        null,
-                        null,
-                        null,
-                        clock,
-                        time,
-                        new ConnectedSessions(time),
-                        null,
-                        Long.MAX_VALUE);
         try (ServerMetrics metrics = new ServerMetrics(null, () -> 0, () -> 0, () -> 0, () -> 0);
                 LogLines log = new LogLines(NodeEvents.class)) {
-            NodeEvents events = new NodeEvents(clock, null, task -> {}, frontEnd, metrics);
+            NodeEvents events = new NodeEvents(new LogListener() {}, metrics);
             events.leaderStarted(1, new LockStateMachine().snapshot());
             Notice opened = new Notice.SessionStarted(new SessionId(7), 5_000, client);
             events.applied(1, new Applied(List.of(), List.of(opened)));

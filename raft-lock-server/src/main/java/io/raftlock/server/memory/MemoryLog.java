@@ -1,46 +1,40 @@
 package io.raftlock.server.memory;
 
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.log.LogListener;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.session.ClusterClock;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The log of a cluster with one member, which keeps the state and no entries. One thread changes
  * it; what other threads propose is posted to that thread. Only the state is read by all.
  */
-final class MemoryLog implements ReplicatedLog {
+public final class MemoryLog implements ReplicatedLog {
     static final String MEMBER = "memory";
-
-    /** Receives what happens, on the log's thread. */
-    interface Listener {
-        /** A command was applied. The verdict on it has been given before. */
-        void applied(Applied applied);
-
-        /** A command was applied whose sender must not learn of it. */
-        void answerLost();
-    }
 
     private record Proposal(long term, Command command, Consumer<Verdict> verdict, long dueNanos) {}
 
     private final Executor thread;
-    private final ClusterClock clock;
+    private final LongSupplier nanoClock;
     private final String address;
-    private final Listener listener;
     private final Queue<Proposal> waiting = new ArrayDeque<>();
 
     /** Changed and read with its own monitor held. */
@@ -48,6 +42,8 @@ final class MemoryLog implements ReplicatedLog {
             new LockStateMachine(new Snapshot(0, 0, 0, Formats.NEWEST, List.of(), List.of()));
 
     private volatile Leadership leadership = new Leadership("FOLLOWER", 0, false, "");
+    private LogListener listener = new LogListener() {};
+    private LongSupplier stamps = () -> 0;
     private Duration delay = Duration.ZERO;
     private boolean losesNextAnswer;
 
@@ -55,24 +51,47 @@ final class MemoryLog implements ReplicatedLog {
      * @param thread runs tasks in order, on the thread that owns this log
      * @param address of the only member
      */
-    MemoryLog(Executor thread, ClusterClock clock, String address, Listener listener) {
+    public MemoryLog(Executor thread, LongSupplier nanoClock, String address) {
         this.thread = thread;
-        this.clock = clock;
+        this.nanoClock = nanoClock;
         this.address = address;
+    }
+
+    /**
+     * To be called before anything else.
+     *
+     * @param stamps the cluster clock in milliseconds
+     */
+    public void start(LogListener listener, LongSupplier stamps) {
         this.listener = listener;
+        this.stamps = stamps;
     }
 
     // -- the log's thread
 
     /** Begins the next term, which has this member as its leader and none of the faults. */
-    void lead() {
+    public void lead() {
+        follow();
         delay = Duration.ZERO;
         losesNextAnswer = false;
         leadership = new Leadership("LEADER", leadership.term() + 1, true, MEMBER);
+        listener.leaderStarted(leadership.term(), read(LockStateMachine::snapshot));
+        listener.leaderReady();
     }
 
-    void follow() {
+    /** Nobody leads until {@link #lead}. */
+    public void follow() {
         leadership = new Leadership("FOLLOWER", leadership.term(), false, "");
+        listener.leaderStopped();
+    }
+
+    /**
+     * Ends a session as if its client had been silent for too long. Returns whether it was open.
+     */
+    public boolean expire(SessionId session) {
+        Optional<Long> last = read(state -> state.lastCommand(session));
+        last.ifPresent(command -> apply(new Command.ExpireSession(session, command)));
+        return last.isPresent();
     }
 
     /** Changes that clients ask for take effect that much later from now on. */
@@ -101,23 +120,34 @@ final class MemoryLog implements ReplicatedLog {
             proposal.verdict.accept(new Verdict.NotLeader());
             return;
         }
-        Applied applied = apply(List.of(proposal.command));
+        Applied applied = applyToState(proposal.command);
         if (losesNextAnswer && proposal.command instanceof Command.Numbered) {
             losesNextAnswer = false;
             proposal.verdict.accept(new Verdict.Unknown("the node stopped"));
-            listener.answerLost();
+            follow();
         } else {
             proposal.verdict.accept(new Verdict.Done(applied.outcomes().get(0)));
-            listener.applied(applied);
+            tell(applied);
         }
     }
 
-    /** Applies commands at once. */
-    Applied apply(List<? extends Command> commands) {
-        Entry entry = new Entry(clock.millis(System.nanoTime()), List.copyOf(commands));
+    /** Applies a command at once. */
+    public Outcome apply(Command command) {
+        Applied applied = applyToState(command);
+        tell(applied);
+        return applied.outcomes().get(0);
+    }
+
+    private Applied applyToState(Command command) {
+        Entry entry = new Entry(stamps.getAsLong(), List.of(command));
         synchronized (state) {
             return state.apply(state.appliedIndex() + 1, entry);
         }
+    }
+
+    private void tell(Applied applied) {
+        listener.applied(read(LockStateMachine::appliedIndex), applied);
+        listener.batchEnded();
     }
 
     // -- any thread
@@ -127,8 +157,9 @@ final class MemoryLog implements ReplicatedLog {
         thread.execute(
                 () -> {
                     long delayNanos = command instanceof Command.Numbered ? delay.toNanos() : 0;
-                    waiting.add(
-                            new Proposal(term, command, verdict, System.nanoTime() + delayNanos));
+                    long nowNanos = nanoClock.getAsLong();
+                    waiting.add(new Proposal(term, command, verdict, nowNanos + delayNanos));
+                    turn(nowNanos);
                 });
     }
 

@@ -1,18 +1,11 @@
 package io.raftlock.server.memory;
 
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Notice;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.net.ClientListener;
-import io.raftlock.server.net.ConnectedSessions;
-import io.raftlock.server.net.FrontEnd;
+import io.raftlock.server.net.LockService;
 import io.raftlock.server.net.StateLimit;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
-import io.raftlock.server.session.SessionTicker;
+import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.session.TickLoop;
 
 import org.slf4j.Logger;
@@ -23,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -48,13 +40,11 @@ public final class MemoryNode implements AutoCloseable {
     private static final int MAX_EXPIRING = 512;
 
     private final ClientListener listener = new ClientListener(MAX_CONNECTIONS, null);
-    private final ClusterClock clock = new ClusterClock();
+    private final NodeClock clock = new NodeClock(System::nanoTime);
     private final TickLoop loop =
             new TickLoop(failure -> LOG.error("the node in memory has failed", failure));
     private final String address;
     private final MemoryLog log;
-    private final SessionTicker ticker;
-    private final FrontEnd frontEnd;
 
     /**
      * Starts a node on a free port of the loopback interface. It serves clients when this returns.
@@ -63,24 +53,14 @@ public final class MemoryNode implements AutoCloseable {
      */
     public MemoryNode() throws IOException {
         address = "127.0.0.1:" + bind(listener);
-        log = new MemoryLog(loop, clock, address, new Events());
-        LeaderTime time = new LeaderTime(System.nanoTime());
-        ConnectedSessions sessions = new ConnectedSessions(time);
-        ticker = new SessionTicker(log, sessions, clock, time, loop, System.nanoTime());
+        log = new MemoryLog(loop, clock::nanos, address);
         MemoryFacts facts = new MemoryFacts(address, log);
-        frontEnd =
-                new FrontEnd(
-                        facts,
-                        facts,
-                        log,
-                        clock,
-                        time,
-                        sessions,
-                        ticker::keepAlive,
-                        StateLimit.ofSharedHeap());
-        loop.start(now -> Math.min(log.turn(now), ticker.turn(now)));
+        LockService service =
+                new LockService(facts, facts, log, clock, loop, StateLimit.ofSharedHeap());
+        log.start(service, clock::clusterMillis);
+        loop.start(now -> Math.min(log.turn(now), service.turn(now)));
         restart();
-        listener.open(frontEnd);
+        listener.open(service.frontEnd());
     }
 
     private static int bind(ClientListener listener) throws IOException {
@@ -106,16 +86,12 @@ public final class MemoryNode implements AutoCloseable {
 
     /** Serves nobody until {@link #restart}, like a cluster without a majority. */
     public void stop() {
-        run(this::follow);
+        run(log::follow);
     }
 
     /** Serves clients again. Sessions and locks are still there, and a delay ends. */
     public void restart() {
-        run(
-                () -> {
-                    follow();
-                    lead();
-                });
+        run(log::lead);
     }
 
     /** Each change that a client asks for takes effect that much later, until a restart. */
@@ -136,30 +112,22 @@ public final class MemoryNode implements AutoCloseable {
      * @return whether it was open
      */
     public boolean endSession(SessionId session) {
-        return await(
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            Optional<Long> last = log.read(state -> state.lastCommand(session));
-                            last.ifPresent(
-                                    command -> apply(new Command.ExpireSession(session, command)));
-                            return last.isPresent();
-                        },
-                        loop));
+        return await(CompletableFuture.supplyAsync(() -> log.expire(session), loop));
     }
 
     /** Moves the cluster clock on, which ends holds whose time is over then, but no sessions. */
     public void advance(Duration time) {
         run(
                 () -> {
-                    long nowNanos = System.nanoTime();
-                    long millis = clock.millis(nowNanos) + time.toMillis();
-                    clock.start(log.leadership().term(), millis, nowNanos);
+                    long nowNanos = clock.nanos();
+                    long millis = clock.cluster().millis(nowNanos) + time.toMillis();
+                    clock.cluster().start(log.leadership().term(), millis, nowNanos);
                     if (!log.isLeading()) {
-                        clock.stop(nowNanos);
+                        clock.cluster().stop(nowNanos);
                     }
                     List<Command.ExpireHold> overdue = overdueHolds(millis);
                     while (!overdue.isEmpty()) {
-                        overdue.forEach(this::apply);
+                        overdue.forEach(log::apply);
                         overdue = overdueHolds(millis);
                     }
                 });
@@ -182,58 +150,5 @@ public final class MemoryNode implements AutoCloseable {
 
     private static <T> T await(CompletableFuture<T> change) {
         return change.orTimeout(CALL_SECONDS, TimeUnit.SECONDS).join();
-    }
-
-    // -- the node's thread
-
-    private void lead() {
-        log.lead();
-        Snapshot state = log.read(LockStateMachine::snapshot);
-        long term = log.leadership().term();
-        clock.start(term, state.clockMillis(), System.nanoTime());
-        ticker.lead(term, state.sessions(), System.nanoTime());
-        frontEnd.leaderHeard();
-    }
-
-    private void follow() {
-        if (log.isLeading()) {
-            log.follow();
-            clock.stop(System.nanoTime());
-            ticker.follow();
-            frontEnd.leaderStopped();
-        }
-    }
-
-    private void apply(Command command) {
-        tell(log.apply(List.of(command)));
-    }
-
-    private void tell(Applied applied) {
-        applied.notices().forEach(this::passOn);
-        frontEnd.flush();
-    }
-
-    private void passOn(Notice notice) {
-        switch (notice.kind()) {
-            case SESSION_STARTED -> {
-                Notice.SessionStarted started = (Notice.SessionStarted) notice;
-                ticker.sessionStarted(started.session(), started.ttlMillis(), System.nanoTime());
-            }
-            case SESSION_ENDED -> ticker.sessionEnded(notice.session());
-            case WAITER_GRANTED, WAITER_REFUSED, HOLD_ENDED, HOLD_RECALLED -> {}
-        }
-        frontEnd.tell(notice);
-    }
-
-    private final class Events implements MemoryLog.Listener {
-        @Override
-        public void applied(Applied applied) {
-            tell(applied);
-        }
-
-        @Override
-        public void answerLost() {
-            follow();
-        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.session.NodeClock;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,12 @@ final class AcquireTimes {
     /** When the acquires arrived that wait, by their numbers. */
     private final Map<SessionId, Map<Long, Long>> arrivals = new ConcurrentHashMap<>();
 
+    private final NodeClock clock;
     private LongConsumer grantedAfterNanos = nanos -> {};
+
+    AcquireTimes(NodeClock clock) {
+        this.clock = clock;
+    }
 
     void reportTo(LongConsumer observer) {
         grantedAfterNanos = observer;
@@ -26,7 +32,7 @@ final class AcquireTimes {
 
     void answered(Command.Acquire acquire, Outcome outcome, long arrivalNanos) {
         if (outcome instanceof Outcome.Granted) {
-            grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
+            grantedAfterNanos.accept(clock.nanos() - arrivalNanos);
         } else if (outcome instanceof Outcome.Queued) {
             arrivals.computeIfAbsent(acquire.session(), session -> new ConcurrentHashMap<>())
                     .putIfAbsent(acquire.number(), arrivalNanos);
@@ -37,7 +43,7 @@ final class AcquireTimes {
         Map<Long, Long> waiting = arrivals.get(session);
         Long arrivalNanos = waiting == null ? null : waiting.remove(number);
         if (arrivalNanos != null && isGranted) {
-            grantedAfterNanos.accept(System.nanoTime() - arrivalNanos);
+            grantedAfterNanos.accept(clock.nanos() - arrivalNanos);
         }
     }
 
@@ -52,8 +58,7 @@ final class AcquireTimes {
                 ? 0
                 : Math.max(
                         1,
-                        clockMillis
-                                - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - arrivalNanos));
+                        clockMillis - TimeUnit.NANOSECONDS.toMillis(clock.nanos() - arrivalNanos));
     }
 
     void sessionEnded(SessionId session) {

@@ -15,7 +15,7 @@ import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.session.ClusterClock;
+import io.raftlock.server.session.NodeClock;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ import java.util.function.Function;
 final class Answers {
     private final NodeFacts facts;
     private final ReplicatedLog log;
-    private final ClusterClock clock;
+    private final NodeClock clock;
     private final PendingFlushes flushes;
     private final UncollectedAcquires uncollected;
 
     Answers(
             NodeFacts facts,
             ReplicatedLog log,
-            ClusterClock clock,
+            NodeClock clock,
             PendingFlushes flushes,
             UncollectedAcquires uncollected) {
         this.uncollected = uncollected;
@@ -40,6 +40,10 @@ final class Answers {
         this.log = log;
         this.clock = clock;
         this.flushes = flushes;
+    }
+
+    NodeClock clock() {
+        return clock;
     }
 
     UncollectedAcquires uncollected() {
@@ -94,7 +98,7 @@ final class Answers {
                 gone.add(number);
             }
         }
-        long clockMillis = clock.millis(System.nanoTime());
+        long clockMillis = clock.clusterMillis();
         List<Response.Recall> recalled = new ArrayList<>();
         boolean isOld = OlderVersions.isFirst(to);
         for (Recall recall : state.recalls(request.session(), clockMillis)) {
@@ -113,7 +117,7 @@ final class Answers {
     }
 
     Response.Recall recall(Recall recall, String reason) {
-        long leftMillis = Math.max(1, recall.graceEndMillis() - clock.millis(System.nanoTime()));
+        long leftMillis = Math.max(1, recall.graceEndMillis() - clock.clusterMillis());
         return new Response.Recall(
                 recall.number(), recall.token(), recall.isForced() ? leftMillis : 0, reason);
     }
@@ -148,7 +152,7 @@ final class Answers {
     Response granted(long number, long token, long deadlineMillis, SpareTokens spare) {
         return new Response.Granted(
                 new Response.Grant(number, token, deadlineMillis, spare.first(), spare.count()),
-                clock.millis(System.nanoTime()));
+                clock.clusterMillis());
     }
 
     Response notLeader() {

@@ -1,9 +1,5 @@
 package io.raftlock.server.net;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.TooLongFrameException;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.ProtocolLimits;
@@ -12,28 +8,22 @@ import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.session.LeaderTime;
-import io.raftlock.server.wire.ConnectionLog;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-
 /**
- * One client's connection. Its fields belong to its event loop, but for the session it speaks for,
- * which the apply thread sets when it has opened one, and the count of what is not answered yet.
+ * The protocol on one client's connection. Its fields belong to its event loop, but for the session
+ * it speaks for, which the apply thread sets when it has opened one.
  */
-final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
-    static final ConnectionLog CLOSED = new ConnectionLog("client port");
-
-    private static final long HELLO_SECONDS = 10;
+public final class ClientConnection {
+    private static final long HELLO_MILLIS = 10_000;
 
     /** A connection without a session is closed when it is silent between two such checks. */
-    private static final long IDLE_CHECK_MINUTES = 5;
+    private static final long IDLE_CHECK_MILLIS = 5 * 60_000;
+
+    /** Leaves time for a refusal to arrive. */
+    private static final long CLOSE_DELAY_MILLIS = 1_000;
 
     /** In which a client that lost its session opens another, if it needs one. */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
@@ -41,7 +31,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private record Attachment(SessionId session, SessionLine line) {}
 
     private final RequestRouter router;
-    private final LeaderTime time;
+    private final ClientChannel channel;
+    private final NodeClock clock;
     private final Runnable refusedBusy;
     private final Runnable identified;
 
@@ -49,29 +40,28 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private volatile Caller caller = new Caller("", "", "", "");
 
     private volatile int version = ProtocolLimits.VERSION;
-    private volatile @Nullable ChannelHandlerContext context;
-    private @Nullable Outbox outbox;
 
-    /** Waits for Hello, and then checks whether the connection is idle. */
-    private @Nullable Future<?> timer;
+    /** Cancels the timer that waits for Hello, and then checks whether the connection is idle. */
+    private Runnable cancelTimer;
 
     private boolean wasHeard;
-    private boolean isBroken;
     private boolean greeted;
-    private final AtomicInteger unanswered = new AtomicInteger();
+    private int requestsReceived;
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
 
-    /**
-     * @param refusedBusy run for each request that is refused with BUSY, by any thread
-     * @param identified run when the caller proves to be a user or to have a session, by any thread
-     */
     ClientConnection(
-            RequestRouter router, LeaderTime time, Runnable refusedBusy, Runnable identified) {
+            RequestRouter router,
+            ClientChannel channel,
+            NodeClock clock,
+            Runnable refusedBusy,
+            Runnable identified) {
         this.router = router;
-        this.time = time;
+        this.channel = channel;
+        this.clock = clock;
         this.refusedBusy = refusedBusy;
         this.identified = identified;
+        cancelTimer = channel.schedule(channel::close, HELLO_MILLIS);
     }
 
     // -- for any thread
@@ -87,45 +77,25 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     /** Runs the task on the event loop, unless the node stops before. */
     void schedule(Runnable task, long delayMillis) {
-        ChannelHandlerContext open = context;
-        if (open == null) {
-            return;
-        }
-        try {
-            Future<?> unused = open.executor().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopped) {
-            // All connections have been closed.
-        }
+        channel.schedule(task, delayMillis);
     }
 
     void close() {
-        ChannelHandlerContext open = context;
-        if (open != null) {
-            open.close();
-        }
+        channel.close();
     }
 
     /** Adds a frame, which goes out with the next flush. */
     void add(ResponseFrame frame) {
-        Outbox open = outbox;
-        if (open != null) {
-            open.add(OlderVersions.adapt(version, frame));
-        }
+        channel.add(OlderVersions.adapt(version, frame));
     }
 
     void flush() {
-        Outbox open = outbox;
-        if (open != null) {
-            open.flush();
-        }
+        channel.flush();
     }
 
     /** As {@link #flush}, by this thread. */
     void flushNow() {
-        Outbox open = outbox;
-        if (open != null) {
-            open.flushNow();
-        }
+        channel.flushNow();
     }
 
     void send(long callId, Response response) {
@@ -190,25 +160,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
 
     // -- on the event loop
 
-    @Override
-    public void channelActive(ChannelHandlerContext ctx) {
-        context = ctx;
-        outbox = new Outbox(ctx.channel(), unanswered::decrementAndGet);
-        timer = ctx.executor().schedule(() -> ctx.close(), HELLO_SECONDS, TimeUnit.SECONDS);
-        router.opened(this);
-    }
-
-    /** A timer that stayed would keep the connection in memory after its end. */
-    private void stopTimer() {
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
-        }
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        stopTimer();
+    /** The channel has been closed, by either side. */
+    public void closed() {
+        // A timer that stayed would keep the connection in memory.
+        cancelTimer.run();
         isClosed = true;
         Attachment last = attachment;
         if (last != null) {
@@ -217,17 +172,18 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
         router.closed(this);
     }
 
-    @Override
-    protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
-        if (isBroken) {
-            return;
-        }
+    /**
+     * Handles a request. What it proposes may wait for {@link #allRead}.
+     *
+     * @throws ProtocolException if the first one is not Hello
+     */
+    public void received(RequestFrame frame) {
         wasHeard = true;
         Attachment current = attachment;
         if (current != null) {
-            current.line().heard(this, time.at(System.nanoTime()));
+            current.line().heard(this, clock.leaderNanos());
         }
-        int inFlight = unanswered.incrementAndGet();
+        int inFlight = ++requestsReceived - channel.answersWritten();
         if (frame.unsupportedField() != 0) {
             refuse(
                     frame,
@@ -235,7 +191,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
                     "this node does not know field %d of %s: upgrade the node"
                             .formatted(frame.unsupportedField(), frame.request().kind()));
         } else if (!greeted) {
-            greet(ctx, frame);
+            greet(frame);
         } else if (inFlight > ProtocolLimits.MAX_UNANSWERED_REQUESTS) {
             refuse(frame, ErrorCode.BUSY, "too many requests at once");
         } else if (frame.group() != ProtocolLimits.DEFAULT_GROUP) {
@@ -249,38 +205,29 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
         send(frame.callId(), new Response.Refused(code, message));
     }
 
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
+    /** No further request is at hand. */
+    public void allRead() {
         router.allRead();
-        ctx.fireChannelReadComplete();
     }
 
-    private void greet(ChannelHandlerContext ctx, RequestFrame frame) {
+    private void greet(RequestFrame frame) {
         if (!(frame.request() instanceof Request.Hello hello)) {
             throw new ProtocolException("the first frame has to be Hello");
         }
         greeted = true;
-        stopTimer();
-        wasHeard = false;
-        timer =
-                ctx.executor()
-                        .scheduleWithFixedDelay(
-                                this::closeIfIdle,
-                                IDLE_CHECK_MINUTES,
-                                IDLE_CHECK_MINUTES,
-                                TimeUnit.MINUTES);
+        cancelTimer.run();
+        watchForIdleness();
         int common = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
         if (ProtocolLimits.VERSION <= common && hello.minVersion() <= common) {
             version = common;
-            Origin origin = Origin.of(ctx.channel());
-            caller = Caller.of(origin.address(), origin.certificateName(), hello.login());
+            caller = Caller.of(channel.address(), channel.certificateName(), hello.login());
             if (router.isUser(caller)) {
                 identified.run();
             }
             Response objection = router.objectionTo(caller);
             send(frame.callId(), objection == null ? router.welcome(version) : objection);
             if (objection != null) {
-                closeSoon(ctx);
+                schedule(this::close, CLOSE_DELAY_MILLIS);
             }
         } else {
             refuse(
@@ -292,8 +239,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
                                     ProtocolLimits.NEWEST_VERSION,
                                     hello.minVersion(),
                                     hello.maxVersion()));
-            closeSoon(ctx);
+            schedule(this::close, CLOSE_DELAY_MILLIS);
         }
+    }
+
+    private void watchForIdleness() {
+        wasHeard = false;
+        cancelTimer = channel.schedule(this::closeIfIdle, IDLE_CHECK_MILLIS);
     }
 
     /** A session may be silent for as long as its TTL allows. */
@@ -305,44 +257,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<RequestFrame> {
                         && router.isOpen(current.session(), current.line());
         if (!wasHeard && !hasSession) {
             close();
-        }
-        wasHeard = false;
-    }
-
-    /** Leaves time for the answer to arrive. */
-    private static void closeSoon(ChannelHandlerContext ctx) {
-        ctx.executor().schedule(() -> ctx.close(), 1, TimeUnit.SECONDS);
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (isBroken) {
-            return;
-        }
-        isBroken = true;
-        Throwable reason =
-                cause instanceof DecoderException && cause.getCause() != null
-                        ? cause.getCause()
-                        : cause;
-        if (reason instanceof TooLongFrameException) {
-            closeMalformed(
-                    ctx,
-                    "a frame has more than %d bytes: is this a client of raft-lock?"
-                            .formatted(ProtocolLimits.MAX_FRAME_BYTES));
-        } else if (reason instanceof ProtocolException) {
-            closeMalformed(ctx, "a frame is not valid: %.200s".formatted(reason.getMessage()));
-        } else if (cause instanceof IOException) {
-            // Nothing to report: it happens to every client that dies.
-            ctx.close();
         } else {
-            CLOSED.close(ctx.channel(), cause.toString());
+            watchForIdleness();
         }
-    }
-
-    /** The refusal is a push, as the frame may have no call id. */
-    private void closeMalformed(ChannelHandlerContext ctx, String why) {
-        add(new ResponseFrame(ResponseFrame.PUSH, new Response.Refused(ErrorCode.MALFORMED, why)));
-        flushNow();
-        CLOSED.close(ctx.channel(), why);
     }
 }

@@ -61,7 +61,7 @@ public final class ClientListener implements AutoCloseable {
     public ClientListener(int maxConnections, @Nullable TlsPort tls) {
         this.maxConnections = maxConnections;
         this.tls = tls;
-        limit = new ConnectionLimit(maxConnections, ClientConnection.CLOSED);
+        limit = new ConnectionLimit(maxConnections, ClientHandler.CLOSED);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 
@@ -134,8 +134,13 @@ public final class ClientListener implements AutoCloseable {
         } else if (limit.admit(channel, nowNanos)) {
             addHandlers(
                     channel,
-                    new Backpressure(ClientConnection.CLOSED),
-                    to.connection(refusedBusy::incrementAndGet, () -> limit.trust(channel)));
+                    new Backpressure(ClientHandler.CLOSED),
+                    new ClientHandler(
+                            opened ->
+                                    to.open(
+                                            opened,
+                                            refusedBusy::incrementAndGet,
+                                            () -> limit.trust(channel))));
         } else {
             warnOfLimit(channel, nowNanos);
             if (mayAwaitRefusal(channel)) {

@@ -6,6 +6,7 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,19 +18,22 @@ final class CommonFormat {
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicatedLog log;
+    private final NodeClock clock;
 
     /** Since when this node leads, for all that is known; long ago at first. */
-    private volatile long leadsSinceNanos = System.nanoTime() - SEARCH_NANOS;
+    private volatile long leadsSinceNanos;
 
     /** The newest format that all members are known to read. It only rises. */
     private volatile int known = Snapshot.FIRST_FORMAT;
 
-    CommonFormat(ReplicatedLog log) {
+    CommonFormat(ReplicatedLog log, NodeClock clock) {
         this.log = log;
+        this.clock = clock;
+        leadsSinceNanos = clock.nanos() - SEARCH_NANOS;
     }
 
     void leaderStarted() {
-        leadsSinceNanos = System.nanoTime();
+        leadsSinceNanos = clock.nanos();
     }
 
     boolean includes(int format) {
@@ -44,7 +48,7 @@ final class CommonFormat {
         if (includes(command.kind().format())) {
             return null;
         }
-        return System.nanoTime() - leadsSinceNanos < SEARCH_NANOS
+        return clock.nanos() - leadsSinceNanos < SEARCH_NANOS
                 ? new Response.Refused(ErrorCode.BUSY, RefusalText.FORMAT_UNKNOWN)
                 : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }

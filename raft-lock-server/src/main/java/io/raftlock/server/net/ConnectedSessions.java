@@ -6,7 +6,7 @@ import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSummary;
 import io.raftlock.server.session.LastHeard;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +16,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** The sessions that are connected to this node, while it leads. For use by any thread. */
-public final class ConnectedSessions implements LastHeard {
-    private final LeaderTime time;
+final class ConnectedSessions implements LastHeard {
+    private final NodeClock clock;
     private final Map<SessionId, SessionLine> lines = new ConcurrentHashMap<>();
 
-    public ConnectedSessions(LeaderTime time) {
-        this.time = time;
+    ConnectedSessions(NodeClock clock) {
+        this.clock = clock;
     }
 
     @Override
@@ -32,7 +32,7 @@ public final class ConnectedSessions implements LastHeard {
 
     /** Connects the session by this connection, in place of an earlier one. */
     SessionLine attach(SessionId session, ClientConnection connection) {
-        long leaderNanos = time.at(System.nanoTime());
+        long leaderNanos = clock.leaderNanos();
         return lines.compute(
                 session,
                 (same, line) -> {
@@ -68,9 +68,7 @@ public final class ConnectedSessions implements LastHeard {
         return line == null
                 ? SessionSummary.NOT_HEARD
                 : Math.max(
-                        0,
-                        TimeUnit.NANOSECONDS.toMillis(
-                                time.at(System.nanoTime()) - line.heardNanos()));
+                        0, TimeUnit.NANOSECONDS.toMillis(clock.leaderNanos() - line.heardNanos()));
     }
 
     /** Returns the connection that gets the session's pushes, or null. */

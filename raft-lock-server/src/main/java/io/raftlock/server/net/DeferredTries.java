@@ -10,10 +10,11 @@ import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ final class DeferredTries {
 
     private final ReplicatedLog log;
     private final ConnectedSessions sessions;
-    private final Set<Try> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Try> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
 
     DeferredTries(ReplicatedLog log, ConnectedSessions sessions) {
         this.log = log;
@@ -88,14 +89,18 @@ final class DeferredTries {
                 claim ->
                         state.claimState(claim.session(), claim.number())
                                 instanceof ClaimState.Gone;
-        waiting.stream().filter(each -> each.claims().allMatch(isGone)).forEach(this::resume);
+        List.copyOf(waiting).stream()
+                .filter(each -> each.claims().allMatch(isGone))
+                .forEach(this::resume);
     }
 
     /** Resumes the tries for a lock that its client is using. */
     void inUse(SessionId session, LockName name) {
         Predicate<Claim> isUsed =
                 claim -> claim.session().equals(session) && claim.name().equals(name);
-        waiting.stream().filter(each -> each.claims().anyMatch(isUsed)).forEach(this::resume);
+        List.copyOf(waiting).stream()
+                .filter(each -> each.claims().anyMatch(isUsed))
+                .forEach(this::resume);
     }
 
     private void resume(Try deferred) {

@@ -3,15 +3,14 @@ package io.raftlock.server.net;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import java.util.function.LongConsumer;
 
 /** What clients see of the node. The apply thread tells it of events of the log. */
 public final class FrontEnd {
     private final ConnectedSessions sessions;
-    private final LeaderTime time;
+    private final NodeClock clock;
     private final PendingFlushes flushes = new PendingFlushes();
     private final UncollectedAcquires uncollected;
     private final Answers answers;
@@ -20,18 +19,17 @@ public final class FrontEnd {
     /**
      * @param stateLimitBytes heap for the state, beyond which requests that add to it are refused
      */
-    public FrontEnd(
+    FrontEnd(
             NodeFacts facts,
             Administration administration,
             ReplicatedLog log,
-            ClusterClock clock,
-            LeaderTime time,
+            NodeClock clock,
             ConnectedSessions sessions,
             KeepAlives keepAlives,
             long stateLimitBytes) {
         this.sessions = sessions;
-        this.time = time;
-        uncollected = new UncollectedAcquires(log, () -> time.at(System.nanoTime()));
+        this.clock = clock;
+        uncollected = new UncollectedAcquires(log, clock::leaderNanos);
         answers = new Answers(facts, log, clock, flushes, uncollected);
         router =
                 new RequestRouter(
@@ -45,12 +43,21 @@ public final class FrontEnd {
                         new MemoryGuard(log, stateLimitBytes));
     }
 
-    ClientConnection connection(Runnable refusedBusy, Runnable identified) {
-        return new ClientConnection(router, time, refusedBusy, identified);
+    /**
+     * Serves a new connection. To be called on its event loop.
+     *
+     * @param refusedBusy run for each request that is refused with BUSY, by any thread
+     * @param identified run when the caller proves to be a user or to have a session, by any thread
+     */
+    public ClientConnection open(ClientChannel channel, Runnable refusedBusy, Runnable identified) {
+        ClientConnection connection =
+                new ClientConnection(router, channel, clock, refusedBusy, identified);
+        router.opened(connection);
+        return connection;
     }
 
     /** Tells a client what concerns it. */
-    public void tell(Notice notice) {
+    void tell(Notice notice) {
         switch (notice.kind()) {
             case SESSION_STARTED -> {}
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
@@ -107,28 +114,28 @@ public final class FrontEnd {
     }
 
     /** Writes what was added since the last call. */
-    public void flush() {
+    void flush() {
         router.locks().stateChanged();
         flushes.flushAll();
     }
 
     /** This node leads, and has applied all entries of earlier terms but none of this one. */
-    public void leaderStarted(long term) {
+    void leaderStarted(long term) {
         uncollected.lead(term);
     }
 
     /** Cancels the acquires of HTTP callers that have gone. For each turn of the tick thread. */
-    public void tick() {
+    void tick() {
         uncollected.expire(router.locks()::cancelled);
     }
 
     /** A node leads, this one or another: tells clients that wait for a leader. */
-    public void leaderHeard() {
+    void leaderHeard() {
         router.leaderHeard();
     }
 
     /** This node no longer leads: its clients have to find the new leader. */
-    public void leaderStopped() {
+    void leaderStopped() {
         // In this order: a client that attaches in between finds its session forgotten, or is
         // detached.
         sessions.clear();

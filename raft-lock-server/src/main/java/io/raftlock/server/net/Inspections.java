@@ -8,7 +8,7 @@ import io.raftlock.protocol.Right;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.server.session.ClusterClock;
+import io.raftlock.server.session.NodeClock;
 
 import java.util.List;
 import java.util.function.BiFunction;
@@ -20,7 +20,7 @@ final class Inspections {
     private static final int WAIT_TIMES_VERSION = 3;
 
     private final ReplicatedLog log;
-    private final ClusterClock clock;
+    private final NodeClock clock;
     private final ConnectedSessions sessions;
     private final Permissions permissions;
     private final Administration administration;
@@ -30,7 +30,7 @@ final class Inspections {
 
     Inspections(
             ReplicatedLog log,
-            ClusterClock clock,
+            NodeClock clock,
             ConnectedSessions sessions,
             Permissions permissions,
             Administration administration,
@@ -82,7 +82,7 @@ final class Inspections {
 
     private Response response(ClientConnection from, User user, Request request) {
         Caller caller = from.caller();
-        long clockMillis = clock.millis(System.nanoTime());
+        long clockMillis = clock.clusterMillis();
         // Older commands, and programs that use DescribeLock, would take it for the start of a
         // hold.
         boolean showsWaits =

@@ -15,6 +15,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.wire.HttpNumbers;
 
 import java.util.List;
@@ -35,7 +36,8 @@ final class LockRequests {
     private final DeferredTries tries;
     private final Answers answers;
     private final UncollectedAcquires uncollected;
-    private final AcquireTimes times = new AcquireTimes();
+    private final NodeClock clock;
+    private final AcquireTimes times;
 
     /** While no lock is cached, tries need not look at the state. */
     private volatile boolean isAnyCached = true;
@@ -54,6 +56,8 @@ final class LockRequests {
         this.quotas = quotas;
         this.memory = memory;
         this.answers = answers;
+        clock = answers.clock();
+        times = new AcquireTimes(clock);
         uncollected = answers.uncollected();
         tries = new DeferredTries(log, sessions);
     }
@@ -124,7 +128,7 @@ final class LockRequests {
             from.send(callId, new Response.Refused(ErrorCode.BUSY, overQuota));
             return;
         }
-        long arrivalNanos = System.nanoTime();
+        long arrivalNanos = clock.nanos();
         Consumer<Verdict> answer =
                 verdict -> {
                     client.requestEnded();

@@ -13,14 +13,16 @@ import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.KeepAliveReply;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Handles each request. Requests come on the event loops, verdicts on the apply thread, answers to
@@ -30,7 +32,7 @@ public final class RequestRouter {
     private final NodeFacts facts;
     private final Administration administration;
     private final ReplicatedLog log;
-    private final ClusterClock clock;
+    private final NodeClock clock;
     private final ConnectedSessions sessions;
     private final KeepAlives keepAlives;
     private final Answers answers;
@@ -42,13 +44,14 @@ public final class RequestRouter {
     private final LockRequests locks;
     private final Inspections inspections;
 
-    private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<ClientConnection> connections =
+            Collections.synchronizedSet(new LinkedHashSet<>());
 
     RequestRouter(
             NodeFacts facts,
             Administration administration,
             ReplicatedLog log,
-            ClusterClock clock,
+            NodeClock clock,
             ConnectedSessions sessions,
             KeepAlives keepAlives,
             Answers answers,
@@ -61,7 +64,7 @@ public final class RequestRouter {
         this.sessions = sessions;
         this.keepAlives = keepAlives;
         this.answers = answers;
-        format = new CommonFormat(log);
+        format = new CommonFormat(log, clock);
         permissions = new Permissions(log);
         administrative =
                 new AdministrativeRequests(
@@ -129,13 +132,14 @@ public final class RequestRouter {
 
     private void tellAll(String leader) {
         Response response = new Response.NotLeader(leader);
-        connections.forEach(connection -> connection.send(ResponseFrame.PUSH, response));
+        List.copyOf(connections)
+                .forEach(connection -> connection.send(ResponseFrame.PUSH, response));
     }
 
     /** Tells all clients that this node no longer leads. */
     void leaderLost() {
         String leader = answers.leaderAddress();
-        connections.forEach(connection -> connection.leaderLost(leader));
+        List.copyOf(connections).forEach(connection -> connection.leaderLost(leader));
     }
 
     void route(ClientConnection from, RequestFrame frame) {
@@ -242,8 +246,7 @@ public final class RequestRouter {
             from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, objection.get()));
             return;
         }
-        long graceMillis =
-                log.read(LockStateMachine::graceEndMillis) - clock.millis(System.nanoTime());
+        long graceMillis = log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
         if (graceMillis > 0) {
             // The state machine would refuse too, but every client asks again and again.
             from.send(

@@ -25,8 +25,7 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,15 +41,14 @@ class AccessControlTest {
     private static final LockName ORDERS = new LockName("orders/42");
 
     private final FakeLog log = new FakeLog();
-    private final LeaderTime time = new LeaderTime(System.nanoTime());
+    private final NodeClock clock = new NodeClock(System::nanoTime);
     private final FrontEnd frontEnd =
             new FrontEnd(
                     new FakeFacts(),
                     new FakeAdministration(),
                     log,
-                    new ClusterClock(),
-                    time,
-                    new ConnectedSessions(time),
+                    clock,
+                    new ConnectedSessions(clock),
                     (session, reply) -> reply.alive(),
                     Long.MAX_VALUE);
 

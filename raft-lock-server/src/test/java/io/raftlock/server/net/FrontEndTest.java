@@ -16,9 +16,8 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.Verdict;
-import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.KeepAliveReply;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,16 +32,15 @@ class FrontEndTest {
     private static final LockName ORDERS = new LockName("orders/42");
 
     private final FakeLog log = new FakeLog();
-    private final ConnectedSessions sessions =
-            new ConnectedSessions(new LeaderTime(System.nanoTime()));
+    private final NodeClock clock = new NodeClock(System::nanoTime);
+    private final ConnectedSessions sessions = new ConnectedSessions(clock);
     private final List<KeepAliveReply> keepAlives = new ArrayList<>();
     private final FrontEnd frontEnd =
             new FrontEnd(
                     new FakeFacts(),
                     (request, answer) -> {},
                     log,
-                    new ClusterClock(),
-                    new LeaderTime(System.nanoTime()),
+                    clock,
                     sessions,
                     (session, reply) -> keepAlives.add(reply),
                     Long.MAX_VALUE);

@@ -22,8 +22,7 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,15 +37,14 @@ class RecallsAndQuotasTest {
     private static final LockRequest CACHED = PLAIN.withCaching(true, List.of());
 
     private final FakeLog log = new FakeLog();
-    private final LeaderTime time = new LeaderTime(System.nanoTime());
+    private final NodeClock clock = new NodeClock(System::nanoTime);
     private final FrontEnd frontEnd =
             new FrontEnd(
                     new FakeFacts(),
                     (request, answer) -> {},
                     log,
-                    new ClusterClock(),
-                    time,
-                    new ConnectedSessions(time),
+                    clock,
+                    new ConnectedSessions(clock),
                     (session, reply) -> reply.alive(),
                     Long.MAX_VALUE);
     private long numbers;

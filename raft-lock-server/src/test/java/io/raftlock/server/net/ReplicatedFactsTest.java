@@ -17,9 +17,8 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Snapshot;
-import io.raftlock.server.session.ClusterClock;
 import io.raftlock.server.session.KeepAliveReply;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,21 +34,19 @@ class ReplicatedFactsTest {
             new Request.OpenSession(
                     new SessionSecret(0, 1), 5_000, new ClientMetadata("test", "localhost", 1));
 
-    private final ClusterClock clock = new ClusterClock();
+    private final NodeClock clock = new NodeClock(System::nanoTime);
 
     /** What happens to keep-alives: by default, their sessions are alive. */
     private Consumer<KeepAliveReply> keepAlives = KeepAliveReply::alive;
 
     private TestClient clientOf(FakeLog log) {
-        LeaderTime time = new LeaderTime(System.nanoTime());
         return TestClient.greeted(
                 new FrontEnd(
                         new FakeFacts(),
                         (request, answer) -> {},
                         log,
                         clock,
-                        time,
-                        new ConnectedSessions(time),
+                        new ConnectedSessions(clock),
                         (session, reply) -> keepAlives.accept(reply),
                         Long.MAX_VALUE));
     }
@@ -119,8 +116,8 @@ class ReplicatedFactsTest {
     @Test
     void inTheGracePeriodAfterARestoreNoSessionIsOpened() {
         FakeLog log = restored(30_000);
-        clock.start(1, 17_500, System.nanoTime());
-        clock.stop(System.nanoTime());
+        clock.cluster().start(1, 17_500, System.nanoTime());
+        clock.cluster().stop(System.nanoTime());
         Response.Refused refused = (Response.Refused) clientOf(log).ask(OPEN);
         assertThat(refused.code()).isEqualTo(ErrorCode.BUSY);
         assertThat(refused.message()).contains("restored").contains("another 13 s");

@@ -10,8 +10,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,14 +29,13 @@ final class TestClient {
 
     /** Makes the front end of a node on which nothing happens. */
     static FrontEnd idleNode() {
-        LeaderTime time = new LeaderTime(System.nanoTime());
+        NodeClock clock = new NodeClock(System::nanoTime);
         return new FrontEnd(
                 new FakeFacts(),
                 (request, answer) -> {},
                 new FakeLog(),
-                new ClusterClock(),
-                time,
-                new ConnectedSessions(time),
+                clock,
+                new ConnectedSessions(clock),
                 (session, reply) -> reply.unconfirmed(),
                 Long.MAX_VALUE);
     }
@@ -47,7 +45,10 @@ final class TestClient {
         channel = new EmbeddedChannel();
         channel.freezeTime();
         FramePipeline.addServerHandlers(channel.pipeline());
-        channel.pipeline().addLast(frontEnd.connection(() -> refusedBusy++, () -> {}));
+        channel.pipeline()
+                .addLast(
+                        new ClientHandler(
+                                opened -> frontEnd.open(opened, () -> refusedBusy++, () -> {})));
         // The channel was open before it had the handler, unlike one on the network.
         channel.pipeline().fireChannelActive();
     }

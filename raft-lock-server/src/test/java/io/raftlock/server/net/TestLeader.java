@@ -13,8 +13,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.session.ClusterClock;
-import io.raftlock.server.session.LeaderTime;
+import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,15 +54,14 @@ final class TestLeader {
     }
 
     TestLeader(int format, long stateLimitBytes) {
-        LeaderTime time = new LeaderTime(System.nanoTime());
+        NodeClock clock = new NodeClock(System::nanoTime);
         frontEnd =
                 new FrontEnd(
                         new FakeFacts(),
                         new FakeAdministration(),
                         log,
-                        new ClusterClock(),
-                        time,
-                        new ConnectedSessions(time),
+                        clock,
+                        new ConnectedSessions(clock),
                         (session, reply) -> reply.alive(),
                         stateLimitBytes);
         log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));

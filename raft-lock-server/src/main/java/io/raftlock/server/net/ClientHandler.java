@@ -1,0 +1,156 @@
+package io.raftlock.server.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.TooLongFrameException;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolException;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.ConnectionLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** Carries a {@link ClientConnection} over a Netty channel. Owned by the channel's event loop. */
+final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
+    static final ConnectionLog CLOSED = new ConnectionLog("client port");
+
+    private final Function<ClientChannel, ClientConnection> opener;
+    private @Nullable ClientConnection connection;
+    private boolean isBroken;
+
+    ClientHandler(Function<ClientChannel, ClientConnection> opener) {
+        this.opener = opener;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        connection = opener.apply(new NettyChannel(ctx.channel()));
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (connection != null) {
+            connection.closed();
+        }
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
+        if (connection != null && !isBroken) {
+            connection.received(frame);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (connection != null) {
+            connection.allRead();
+        }
+        ctx.fireChannelReadComplete();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (isBroken) {
+            return;
+        }
+        isBroken = true;
+        Throwable reason =
+                cause instanceof DecoderException && cause.getCause() != null
+                        ? cause.getCause()
+                        : cause;
+        if (reason instanceof TooLongFrameException) {
+            closeMalformed(
+                    ctx,
+                    "a frame has more than %d bytes: is this a client of raft-lock?"
+                            .formatted(ProtocolLimits.MAX_FRAME_BYTES));
+        } else if (reason instanceof ProtocolException) {
+            closeMalformed(ctx, "a frame is not valid: %.200s".formatted(reason.getMessage()));
+        } else if (cause instanceof IOException) {
+            // Nothing to report: it happens to every client that dies.
+            ctx.close();
+        } else {
+            CLOSED.close(ctx.channel(), cause.toString());
+        }
+    }
+
+    /** The refusal is a push, as the frame may have no call id. */
+    private void closeMalformed(ChannelHandlerContext ctx, String why) {
+        if (connection != null) {
+            Response refusal = new Response.Refused(ErrorCode.MALFORMED, why);
+            connection.add(new ResponseFrame(ResponseFrame.PUSH, refusal));
+            connection.flushNow();
+        }
+        CLOSED.close(ctx.channel(), why);
+    }
+
+    private static final class NettyChannel implements ClientChannel {
+        private final Channel channel;
+        private final Outbox outbox;
+        private final AtomicInteger answersWritten = new AtomicInteger();
+
+        NettyChannel(Channel channel) {
+            this.channel = channel;
+            outbox = new Outbox(channel, answersWritten::incrementAndGet);
+        }
+
+        @Override
+        public String address() {
+            return Origin.of(channel).address();
+        }
+
+        @Override
+        public String certificateName() {
+            return Origin.of(channel).certificateName();
+        }
+
+        @Override
+        public void add(ResponseFrame frame) {
+            outbox.add(frame);
+        }
+
+        @Override
+        public void flush() {
+            outbox.flush();
+        }
+
+        @Override
+        public void flushNow() {
+            outbox.flushNow();
+        }
+
+        @Override
+        public int answersWritten() {
+            return answersWritten.get();
+        }
+
+        @Override
+        public Runnable schedule(Runnable task, long delayMillis) {
+            try {
+                Future<?> timer =
+                        channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+                return () -> timer.cancel(false);
+            } catch (RejectedExecutionException stopped) {
+                // All connections have been closed.
+                return () -> {};
+            }
+        }
+
+        @Override
+        public void close() {
+            channel.close();
+        }
+    }
+}
