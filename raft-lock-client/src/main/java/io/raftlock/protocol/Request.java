@@ -85,6 +85,11 @@ public sealed interface Request {
             SessionId session, long number, long answeredUpTo, boolean queue, LockRequest lock)
             implements Numbered {
         @Override
+        public Operation operation() {
+            return Operation.ACQUIRE;
+        }
+
+        @Override
         public Kind kind() {
             return lock.isPlain() ? Kind.ACQUIRE : Kind.ACQUIRE_WITH_OPTIONS;
         }
@@ -98,6 +103,11 @@ public sealed interface Request {
     /** Cancels the acquire with that number, whether it waits, holds, or has yet to arrive. */
     record CancelAcquire(SessionId session, long number, long answeredUpTo, long acquireNumber)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.CANCEL_ACQUIRE;
+        }
+
         @Override
         public Kind kind() {
             return Kind.CANCEL_ACQUIRE;
@@ -113,6 +123,11 @@ public sealed interface Request {
             long owner,
             long token)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.RELEASE;
+        }
+
         @Override
         public Kind kind() {
             return Kind.RELEASE;
@@ -133,6 +148,11 @@ public sealed interface Request {
             long token,
             long holdMillis)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.EXTEND_HOLD;
+        }
+
         @Override
         public Kind kind() {
             return Kind.EXTEND_HOLD;
@@ -157,6 +177,11 @@ public sealed interface Request {
             long secret)
             implements Numbered {
         @Override
+        public Operation operation() {
+            return Operation.DETACH_HOLD;
+        }
+
+        @Override
         public Kind kind() {
             return Kind.DETACH_HOLD;
         }
@@ -177,6 +202,11 @@ public sealed interface Request {
             long secret)
             implements Numbered {
         @Override
+        public Operation operation() {
+            return Operation.TAKE_UP;
+        }
+
+        @Override
         public Kind kind() {
             return Kind.TAKE_UP;
         }
@@ -190,6 +220,11 @@ public sealed interface Request {
     record ResizeSemaphore(
             SessionId session, long number, long answeredUpTo, LockName name, int permits)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.RESIZE;
+        }
+
         @Override
         public Kind kind() {
             return Kind.RESIZE_SEMAPHORE;
@@ -206,6 +241,11 @@ public sealed interface Request {
     record CountDown(
             SessionId session, long number, long answeredUpTo, LockName name, int count, int by)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.COUNT_DOWN;
+        }
+
         @Override
         public Kind kind() {
             return Kind.COUNT_DOWN;
@@ -316,6 +356,10 @@ public sealed interface Request {
             long owner,
             long token)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.RENEW_TOKENS;
+        }
 
         @Override
         public Kind kind() {
@@ -483,6 +527,11 @@ public sealed interface Request {
             long lifetimeMillis)
             implements Numbered {
         @Override
+        public Operation operation() {
+            return Operation.COUNT_DOWN;
+        }
+
+        @Override
         public Kind kind() {
             return Kind.COUNT_DOWN_WITH_LIFETIME;
         }
@@ -503,6 +552,11 @@ public sealed interface Request {
             long lifetimeMillis)
             implements Numbered {
         @Override
+        public Operation operation() {
+            return Operation.RESIZE;
+        }
+
+        @Override
         public Kind kind() {
             return Kind.RESIZE_WITH_LIFETIME;
         }
@@ -516,6 +570,11 @@ public sealed interface Request {
     record Delete(
             SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
             implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.DELETE;
+        }
+
         @Override
         public Kind kind() {
             return Kind.DELETE;
@@ -609,6 +668,22 @@ public sealed interface Request {
         long number();
 
         long answeredUpTo();
+
+        Operation operation();
+    }
+
+    /** What a {@link Numbered} request does. Several kinds of request can do the same. */
+    enum Operation {
+        ACQUIRE,
+        CANCEL_ACQUIRE,
+        RELEASE,
+        EXTEND_HOLD,
+        DETACH_HOLD,
+        TAKE_UP,
+        RENEW_TOKENS,
+        RESIZE,
+        COUNT_DOWN,
+        DELETE
     }
 
     Kind kind();

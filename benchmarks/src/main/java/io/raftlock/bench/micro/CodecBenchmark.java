@@ -42,7 +42,7 @@ public class CodecBenchmark {
     private static final LockName NAME = new LockName("orders/42");
 
     private final Command acquire =
-            new Command.Acquire(SESSION, 9, 8, true, new LockRequest(NAME, 3, 0, ""));
+            Command.of(new Request.Acquire(SESSION, 9, 8, true, new LockRequest(NAME, 3, 0, "")));
     private final byte[] entry =
             EntryCodec.encode(new Entry(1, Collections.nCopies(COMMANDS, acquire)));
     private final RequestFrame request =

@@ -3,6 +3,7 @@ package io.raftlock.bench.micro;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Applied;
@@ -43,10 +44,10 @@ final class FilledState {
         }
         flush();
         for (int i = 0; i < holds; i++) {
-            add(acquire(i % sessionCount, new LockName("held/" + i)));
+            add(Command.of(acquire(i % sessionCount, new LockName("held/" + i))));
         }
         for (int i = 0; i < waiters; i++) {
-            add(acquire(i % sessionCount, CROWDED));
+            add(Command.of(acquire(i % sessionCount, CROWDED)));
         }
         flush();
     }
@@ -61,12 +62,12 @@ final class FilledState {
         return state.apply(index, new Entry(index, commands));
     }
 
-    Command.Acquire acquire(int session, LockName name) {
+    Request.Acquire acquire(int session, LockName name) {
         long answered = numbers[session];
         numbers[session]++;
         long number = numbers[session];
         // The number of the owner is another for each hold, as of threads that come and go.
-        return new Command.Acquire(
+        return new Request.Acquire(
                 sessions.get(session),
                 number,
                 answered,
@@ -74,10 +75,10 @@ final class FilledState {
                 new LockRequest(name, number, 0, ""));
     }
 
-    Command.Release release(int session, Command.Acquire held, long token) {
+    Request.Release release(int session, Request.Acquire held, long token) {
         long answered = numbers[session];
         numbers[session]++;
-        return new Command.Release(
+        return new Request.Release(
                 sessions.get(session),
                 numbers[session],
                 answered,

@@ -1,6 +1,7 @@
 package io.raftlock.bench.micro;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
@@ -75,13 +76,19 @@ public class StateMachineBenchmark {
     public Applied command() {
         List<Command> acquires = new ArrayList<>(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
-            acquires.add(filled.acquire(i, names.get(i)));
+            acquires.add(Command.of(filled.acquire(i, names.get(i))));
         }
         Applied applied = filled.apply(acquires);
         List<Command> releases = new ArrayList<>(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
             long token = ((Outcome.Granted) applied.outcomes().get(i)).token();
-            releases.add(filled.release(i, (Command.Acquire) acquires.get(i), token));
+            releases.add(
+                    Command.of(
+                            filled.release(
+                                    i,
+                                    (Request.Acquire)
+                                            ((Command.Numbered) acquires.get(i)).request(),
+                                    token)));
         }
         return filled.apply(releases);
     }

@@ -6,7 +6,7 @@ import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.ledger.Ledger;
 import io.raftlock.chaos.ledger.NumberedCommand;
 import io.raftlock.chaos.ledger.SessionLife;
-import io.raftlock.server.lock.Command;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Outcome;
 
 import java.util.HashMap;
@@ -58,9 +58,11 @@ final class ChangeCheck extends Check {
         for (NumberedCommand request : evidence.ledger().requests()) {
             if (request.applications().stream().anyMatch(each -> isDone(each.outcome()))) {
                 String client = clientOf(request, evidence.ledger());
-                if (request.command() instanceof Command.CountDown down && down.by() > 0) {
+                if (request.command().request() instanceof Request.CountDownWithLifetime down
+                        && down.by() > 0) {
                     count(counts, new Change(client, down.name().value(), 0)).logged++;
-                } else if (request.command() instanceof Command.ResizeSemaphore resize) {
+                } else if (request.command().request()
+                        instanceof Request.ResizeWithLifetime resize) {
                     String name = resize.name().value();
                     count(counts, new Change(client, name, resize.permits())).logged++;
                 }

@@ -5,7 +5,7 @@ import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.NumberedCommand;
-import io.raftlock.server.lock.Command;
+import io.raftlock.protocol.Request;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ final class DetachedHoldCheck extends Check {
     private static Map<Detached, Long> reservedMillis(Evidence evidence) {
         Map<Detached, Long> reservedMillis = new HashMap<>();
         for (NumberedCommand request : evidence.ledger().requests()) {
-            if (request.command() instanceof Command.DetachHold detach) {
+            if (request.command().request() instanceof Request.DetachHold detach) {
                 reservedMillis.put(
                         new Detached(detach.name().value(), detach.token()),
                         detach.reservedMillis());

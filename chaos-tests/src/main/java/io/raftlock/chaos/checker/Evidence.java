@@ -7,7 +7,7 @@ import io.raftlock.chaos.ledger.Ledger;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.NumberedCommand;
 import io.raftlock.chaos.ledger.SessionLife;
-import io.raftlock.server.lock.Command;
+import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +113,7 @@ public final class Evidence {
 
     private static boolean isByOwner(LoggedHold held, NumberedCommand request) {
         return request.session() == held.session()
-                && request.command() instanceof Command.Release release
+                && request.command().request() instanceof Request.Release release
                 && release.owner() == held.claim().lock().owner();
     }
 

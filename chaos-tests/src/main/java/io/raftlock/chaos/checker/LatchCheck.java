@@ -5,7 +5,7 @@ import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.ledger.Ledger;
 import io.raftlock.chaos.ledger.NumberedCommand;
-import io.raftlock.server.lock.Command;
+import io.raftlock.protocol.Request;
 
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +45,7 @@ final class LatchCheck extends Check {
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Integer> read = new HashMap<>();
         for (NumberedCommand request : ledger.requests()) {
-            if (request.command() instanceof Command.CountDown down) {
+            if (request.command().request() instanceof Request.CountDownWithLifetime down) {
                 (down.by() > 0 ? counts : read).putIfAbsent(down.name().value(), down.count());
             }
         }

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.ledger;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
@@ -29,7 +30,8 @@ final class CachedHolds {
     /** Notes what an entry has done, which the state has just applied. */
     void track(Entry entry, Applied applied, LockStateMachine state) {
         for (Command command : entry.commands()) {
-            if (command instanceof Command.Acquire acquire && acquire.lock().terms().isCached()) {
+            if (command.request() instanceof Request.Acquire acquire
+                    && acquire.lock().terms().isCached()) {
                 locks.add(acquire.lock().name());
             }
         }

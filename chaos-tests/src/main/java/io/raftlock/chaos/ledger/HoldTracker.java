@@ -4,8 +4,8 @@ import io.raftlock.chaos.ledger.Reservations.Reservation;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Snapshot;
 
 import org.jspecify.annotations.Nullable;
@@ -186,7 +186,7 @@ final class HoldTracker {
     }
 
     /** Ends the hold of an owner with a token, if it still exists. */
-    void released(Command.Release release, long position) {
+    void released(Request.Release release, long position) {
         end(
                 release.name().value(),
                 held -> isReleasedBy(release, held),
@@ -194,14 +194,14 @@ final class HoldTracker {
                 EndReason.RELEASED);
     }
 
-    private static boolean isReleasedBy(Command.Release release, LoggedHold held) {
+    private static boolean isReleasedBy(Request.Release release, LoggedHold held) {
         return held.token() == release.token()
                 && held.claim().session().equals(release.session())
                 && held.claim().lock().owner() == release.owner();
     }
 
     /** Notes a release that was refused. Its hold must have ended before, for a known reason. */
-    void notReleased(Command.Release release, long position) {
+    void notReleased(Request.Release release, long position) {
         holding.getOrDefault(release.name().value(), List.of()).stream()
                 .filter(held -> isReleasedBy(release, held))
                 .filter(held -> !detachedAt.containsKey(held.claim()))
@@ -230,7 +230,7 @@ final class HoldTracker {
      *
      * @param endMillis of the reservation, according to the state machine
      */
-    void detached(Command.DetachHold detach, long endMillis, long position) {
+    void detached(Request.DetachHold detach, long endMillis, long position) {
         for (LoggedHold held : holding.getOrDefault(detach.name().value(), List.of())) {
             if (held.token() == detach.token()) {
                 claims(held.session()).remove(held.number());

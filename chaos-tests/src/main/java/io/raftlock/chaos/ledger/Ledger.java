@@ -1,8 +1,8 @@
 package io.raftlock.chaos.ledger;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
 
@@ -129,7 +129,7 @@ public final class Ledger {
     }
 
     private void index(NumberedCommand request) {
-        if (request.command() instanceof Command.Release release) {
+        if (request.command().request() instanceof Request.Release release) {
             Hold named = new Hold(release.name().value(), release.token());
             add(releases, new Hold(sets.getOrDefault(named, named.lock), named.token), request);
         } else if (request.call() != 0) {

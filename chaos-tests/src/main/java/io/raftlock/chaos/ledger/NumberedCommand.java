@@ -1,6 +1,7 @@
 package io.raftlock.chaos.ledger;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 
@@ -32,11 +33,11 @@ public final class NumberedCommand {
     }
 
     public long session() {
-        return command.session().value();
+        return command.request().session().value();
     }
 
     public long number() {
-        return command.number();
+        return command.request().number();
     }
 
     /** Returns all positions with their outcomes, in order. There is at least one. */
@@ -63,10 +64,12 @@ public final class NumberedCommand {
 
     /** Returns the id of the call if this is an acquire with an id in its metadata, else 0. */
     public long call() {
-        if (command instanceof Command.Acquire acquire) {
+        if (command.request() instanceof Request.Acquire acquire) {
             return callOf(acquire.lock().metadata());
         }
-        return command instanceof Command.TakeUp takeUp ? callOf(takeUp.lock().metadata()) : 0;
+        return command.request() instanceof Request.TakeUp takeUp
+                ? callOf(takeUp.lock().metadata())
+                : 0;
     }
 
     /** Parses the id of a call from the metadata of its acquire. Returns 0 if there is none. */

@@ -4,6 +4,7 @@ import io.raftlock.chaos.ledger.JournalSource.Recorded;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.StateDigest;
@@ -204,11 +205,11 @@ final class Replay {
 
     private void numbered(
             long position, Command.Numbered command, Outcome outcome, EntryNotices notices) {
-        long session = command.session().value();
+        long session = command.request().session().value();
         sawCommand(session, position);
         NumberedCommand request =
                 requests.computeIfAbsent(
-                        new NumberOf(session, command.number()),
+                        new NumberOf(session, command.request().number()),
                         id -> new NumberedCommand(command));
         boolean again = request.isPerformed();
         request.add(position, outcome);
@@ -223,10 +224,10 @@ final class Replay {
     /** Whether a new request first ends what has expired under its names. */
     private boolean endsExpired(Command.Numbered command, Outcome outcome) {
         return holds.isFormat6()
-                && (command instanceof Command.Acquire
-                        || command instanceof Command.ResizeSemaphore
-                        || command instanceof Command.CountDown
-                        || command instanceof Command.Delete)
+                && (command.request() instanceof Request.Acquire
+                        || command.request() instanceof Request.ResizeWithLifetime
+                        || command.request() instanceof Request.CountDownWithLifetime
+                        || command.request() instanceof Request.Delete)
                 && !(outcome instanceof Outcome.Refused refused
                         && EARLY_REFUSALS.contains(refused.code()));
     }
@@ -240,48 +241,48 @@ final class Replay {
             notices.refuseWaiters(command, position);
         }
         // Waiters for a shared lock come before the request. One for a mutex may pass a set later.
-        if (command instanceof Command.Acquire acquire
+        if (command.request() instanceof Request.Acquire acquire
                 && acquire.lock().mode().kind() != LockMode.Kind.MUTEX) {
             notices.grantWaiters(position);
         }
     }
 
     private void performed(long position, Command.Numbered command, Outcome outcome) {
-        long session = command.session().value();
-        if (command instanceof Command.Acquire acquire) {
+        long session = command.request().session().value();
+        if (command.request() instanceof Request.Acquire acquire) {
             Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
             acquired(position, claim, outcome);
-        } else if (command instanceof Command.Release release) {
+        } else if (command.request() instanceof Request.Release release) {
             if (outcome instanceof Outcome.Released) {
                 holds.released(release, position);
             } else if (outcome.equals(new Outcome.Refused(ErrorCode.NOT_HOLDER))) {
                 holds.notReleased(release, position);
             }
-        } else if (command instanceof Command.ResizeSemaphore resize) {
+        } else if (command.request() instanceof Request.ResizeWithLifetime resize) {
             if (outcome instanceof Outcome.Done) {
                 stored.resized(resize, position);
             }
-        } else if (command instanceof Command.CountDown down) {
+        } else if (command.request() instanceof Request.CountDownWithLifetime down) {
             if (outcome instanceof Outcome.Counted counted) {
                 stored.countedDown(down, counted.remaining(), position);
             }
-        } else if (command instanceof Command.Delete delete) {
+        } else if (command.request() instanceof Request.Delete delete) {
             if (outcome instanceof Outcome.Done && delete.of() == LockMode.Kind.LATCH) {
                 stored.deleteLatch(delete.name(), position);
             } else if (outcome instanceof Outcome.Done) {
                 stored.deleteResize(delete.name(), position);
             }
-        } else if (command instanceof Command.DetachHold detach) {
+        } else if (command.request() instanceof Request.DetachHold detach) {
             if (outcome instanceof Outcome.Granted granted) {
                 holds.detached(detach, granted.deadlineMillis(), position);
             }
-        } else if (command instanceof Command.TakeUp takeUp) {
+        } else if (command.request() instanceof Request.TakeUp takeUp) {
             if (outcome instanceof Outcome.Granted granted) {
                 Claim claim = new Claim(takeUp.session(), takeUp.number(), takeUp.lock());
                 holds.takenUp(claim, takeUp.token(), granted.token(), position);
             }
         } else if (outcome instanceof Outcome.Cancelled) {
-            long number = ((Command.CancelAcquire) command).acquireNumber();
+            long number = ((Request.CancelAcquire) command.request()).acquireNumber();
             holds.cancelled(session, number, position);
         }
     }

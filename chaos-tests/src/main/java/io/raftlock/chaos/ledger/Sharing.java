@@ -2,8 +2,8 @@ package io.raftlock.chaos.ledger;
 
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class Sharing {
     }
 
     /** Counts a latch down, and returns what remains of its count. Reading it stores nothing. */
-    int countDown(Command.CountDown down, long position) {
+    int countDown(Request.CountDownWithLifetime down, long position) {
         String latch = down.name().value();
         int before = remaining.getOrDefault(latch, down.count());
         int left = Math.max(0, before - down.by());

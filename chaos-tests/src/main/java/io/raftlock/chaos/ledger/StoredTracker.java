@@ -2,8 +2,8 @@ package io.raftlock.chaos.ledger;
 
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +64,7 @@ final class StoredTracker {
         }
     }
 
-    void resized(Command.ResizeSemaphore resize, long position) {
+    void resized(Request.ResizeWithLifetime resize, long position) {
         resized.add(resize.name());
         inherited.remove(resize.name());
         setLifetime(resizeEnds, resize.name(), resize.lifetimeMillis());
@@ -91,7 +91,7 @@ final class StoredTracker {
      *
      * @param remaining of its count, according to the state machine
      */
-    void countedDown(Command.CountDown down, int remaining, long position) {
+    void countedDown(Request.CountDownWithLifetime down, int remaining, long position) {
         int left = sharing.countDown(down, position);
         if (left != remaining) {
             holds.anomaly(

@@ -6,7 +6,7 @@ import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
-import io.raftlock.server.lock.Command;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
 
@@ -30,7 +30,7 @@ class CachedLockChecksTest {
                 ((Outcome.Granted)
                                 run.log()
                                         .append(
-                                                new Command.Acquire(
+                                                new Request.Acquire(
                                                         run.session("a"), OWNER, 0, true, lock)))
                         .token();
         take("a", token, 10);
@@ -41,7 +41,7 @@ class CachedLockChecksTest {
         take("a", token + 1, 20);
         run.log()
                 .append(
-                        new Command.RenewTokens(
+                        new Request.RenewTokens(
                                 run.session("a"), OWNER + 1, 0, LOCK, OWNER, token));
         take("a", run.log().position() + 1, 30);
         run.log().release(run.session("a"), "x", OWNER, token);

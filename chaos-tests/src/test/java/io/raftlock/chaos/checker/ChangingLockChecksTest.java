@@ -7,6 +7,7 @@ import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
@@ -116,7 +117,7 @@ class ChangingLockChecksTest {
 
     @Test
     void readingALatchIsNoChangeAndDoesNotFixItsCount() {
-        run.log().append(new Command.CountDown(run.session("A"), 99, 0, new LockName("l"), 7, 0));
+        run.log().append(new Request.CountDown(run.session("A"), 99, 0, new LockName("l"), 7, 0));
         countDown("A", 10);
         countDown("B", 20);
         passesAllChecksOfAnswers();
@@ -185,7 +186,7 @@ class ChangingLockChecksTest {
     void aCountDownMayBeRetriedUnderItsNumberAlone() {
         SessionId session = run.session("A");
         long call = run.invoked("A", Action.COUNT_DOWN, "l", 0, 10);
-        Command.CountDown down = new Command.CountDown(session, 99, 0, new LockName("l"), COUNT, 1);
+        Request.CountDown down = new Request.CountDown(session, 99, 0, new LockName("l"), COUNT, 1);
         run.log().append(down);
         assertThat(run.log().append(down)).isEqualTo(new Outcome.Counted(1));
         run.returned(call, Result.OK, 1, 15);

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
@@ -39,7 +40,7 @@ class EntryNoticesTest {
     }
 
     /** The number is also the id of the call. */
-    private Command.Acquire acquire(int number, long owner, LockName lock, LockMode mode) {
+    private Request.Acquire acquire(int number, long owner, LockName lock, LockMode mode) {
         LockRequest request =
                 new LockRequest(
                         lock,
@@ -48,11 +49,11 @@ class EntryNoticesTest {
                         Integer.toString(number),
                         mode,
                         AcquireTerms.UNTIMED);
-        return new Command.Acquire(session, number, 0, true, request);
+        return new Request.Acquire(session, number, 0, true, request);
     }
 
     private Command resize(int number, int permits) {
-        return new Command.ResizeSemaphore(session, number, 0, K, permits);
+        return Command.of(new Request.ResizeSemaphore(session, number, 0, K, permits));
     }
 
     /** Appends the command between two others, and returns its position. */
@@ -78,7 +79,7 @@ class EntryNoticesTest {
     void anAcquireEndsTheExpiredHoldThatItMeets() {
         log.append(acquire(1, 1, K, LockMode.MUTEX));
         log.stamp(MAX_HOLD_MILLIS);
-        long position = appendInBatch(acquire(2, 2, K, LockMode.MUTEX));
+        long position = appendInBatch(Command.of(acquire(2, 2, K, LockMode.MUTEX)));
         assertThat(ledger().holdsOf(1).get(0))
                 .extracting(LoggedHold::ended, LoggedHold::how)
                 .containsExactly(position, EndReason.MAX_HOLD);
@@ -110,7 +111,7 @@ class EntryNoticesTest {
         long token = log.position();
         log.append(acquire(2, 2, K, LockMode.READ));
         log.append(acquire(3, 1, K, LockMode.WRITE));
-        long position = appendInBatch(new Command.Release(session, 4, 0, K, 1, token));
+        long position = appendInBatch(Command.of(new Request.Release(session, 4, 0, K, 1, token)));
         assertLastWaitEnded(K, position, EndReason.REFUSED);
     }
 
@@ -120,14 +121,16 @@ class EntryNoticesTest {
         log.append(acquire(2, 2, K, LockMode.READ));
         log.append(acquire(3, 1, K, LockMode.WRITE));
         log.stamp(MAX_HOLD_MILLIS);
-        long position = appendInBatch(acquire(4, 1, K, LockMode.READ));
+        long position = appendInBatch(Command.of(acquire(4, 1, K, LockMode.READ)));
         assertLastWaitEnded(K, position, EndReason.REFUSED);
     }
 
     @Test
     void aWaitForALatchIsRefusedWhenItIsDeleted() {
         log.append(acquire(1, 1, K, LockMode.latch(2)));
-        long position = appendInBatch(new Command.Delete(session, 2, 0, K, LockMode.Kind.LATCH));
+        long position =
+                appendInBatch(
+                        Command.of(new Request.Delete(session, 2, 0, K, LockMode.Kind.LATCH)));
         assertLastWaitEnded(K, position, EndReason.REFUSED);
     }
 

@@ -8,6 +8,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
@@ -120,7 +121,7 @@ class LedgerTest {
     void aHoldThatReachesItsLongestTimeEndsThere() {
         SessionId a = log.open("A");
         log.append(
-                new Command.Acquire(
+                new Request.Acquire(
                         a, 1, 0, false, new LockRequest(new LockName("k"), 1, 50, "1")));
         long token = log.position();
         log.stamp(60);
@@ -179,10 +180,10 @@ class LedgerTest {
     @Test
     void aRequestThatComesAgainIsOneRequestWithOneHold() {
         SessionId a = log.open("A");
-        Command.Acquire acquire = LogFixture.acquireCommand(a, 1, "k", 1, false);
+        Request.Acquire acquire = LogFixture.acquireCommand(a, 1, "k", 1, false);
         log.append(acquire);
         long token = log.position();
-        log.append(List.of(acquire, acquire));
+        log.append(List.of(Command.of(acquire), Command.of(acquire)));
 
         Ledger ledger = ledger();
         assertThat(ledger.holdsOf(1)).hasSize(1);
@@ -197,8 +198,8 @@ class LedgerTest {
         SessionId a = log.open("A");
         log.acquire(a, "k", 1, false);
         long token = log.position();
-        Command.Release release =
-                new Command.Release(a, 9, 0, new LockName("k"), log.lastNumber(), token);
+        Request.Release release =
+                new Request.Release(a, 9, 0, new LockName("k"), log.lastNumber(), token);
         log.append(release);
         log.append(LogFixture.acquireCommand(a, 10, "k", 2, false));
         log.append(release);

@@ -6,6 +6,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.EntryCodec;
@@ -50,6 +51,10 @@ public final class LogFixture {
         return state.apply(index, entry);
     }
 
+    public Outcome append(Request.Numbered request) {
+        return append(Command.of(request));
+    }
+
     public Outcome append(Command command) {
         return append(List.of(command)).outcomes().get(0);
     }
@@ -88,7 +93,7 @@ public final class LogFixture {
         List<LockName> all = Stream.of(names).map(LockName::new).toList();
         AcquireTerms terms = AcquireTerms.of(0, all.subList(1, all.size()), false);
         return append(
-                new Command.Acquire(
+                new Request.Acquire(
                         session,
                         lastNumber,
                         0,
@@ -105,7 +110,7 @@ public final class LogFixture {
     /** Detaches a hold. Its owner has the number of the acquire. */
     public Outcome detach(SessionId session, String lock, long owner, long token, long millis) {
         return append(
-                new Command.DetachHold(
+                new Request.DetachHold(
                         session,
                         ++lastNumber,
                         0,
@@ -120,30 +125,30 @@ public final class LogFixture {
         lastNumber++;
         LockRequest request =
                 new LockRequest(new LockName(lock), lastNumber, 0, Long.toString(call));
-        return append(new Command.TakeUp(session, lastNumber, 0, request, token, SECRET));
+        return append(new Request.TakeUp(session, lastNumber, 0, request, token, SECRET));
     }
 
     public Outcome resize(SessionId session, String semaphore, int permits) {
         return append(
-                new Command.ResizeSemaphore(
+                new Request.ResizeSemaphore(
                         session, ++lastNumber, 0, new LockName(semaphore), permits));
     }
 
     /** Counts a latch down by one. */
     public Outcome countDown(SessionId session, String latch, int count) {
         return append(
-                new Command.CountDown(session, ++lastNumber, 0, new LockName(latch), count, 1));
+                new Request.CountDown(session, ++lastNumber, 0, new LockName(latch), count, 1));
     }
 
-    public static Command.Acquire acquireCommand(
+    public static Request.Acquire acquireCommand(
             SessionId session, long number, String lock, long call, boolean queue) {
         return acquireCommand(session, number, lock, call, queue, LockMode.MUTEX);
     }
 
-    private static Command.Acquire acquireCommand(
+    private static Request.Acquire acquireCommand(
             SessionId session, long number, String lock, long call, boolean queue, LockMode mode) {
         String metadata = call == 0 ? "" : Long.toString(call);
-        return new Command.Acquire(
+        return new Request.Acquire(
                 session,
                 number,
                 0,
@@ -159,11 +164,11 @@ public final class LogFixture {
     /** Releases a hold. Its owner has the number of the acquire. */
     public Outcome release(SessionId session, String lock, long owner, long token) {
         return append(
-                new Command.Release(session, ++lastNumber, 0, new LockName(lock), owner, token));
+                new Request.Release(session, ++lastNumber, 0, new LockName(lock), owner, token));
     }
 
     public Outcome cancel(SessionId session, long acquire) {
-        return append(new Command.CancelAcquire(session, ++lastNumber, 0, acquire));
+        return append(new Request.CancelAcquire(session, ++lastNumber, 0, acquire));
     }
 
     public Outcome expire(SessionId session) {

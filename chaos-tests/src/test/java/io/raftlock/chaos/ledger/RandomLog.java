@@ -4,6 +4,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
@@ -73,17 +74,34 @@ public final class RandomLog {
         List<Grant> holds = locks.stream().flatMap(lock -> lock.holds().stream()).toList();
         return switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4, 5, 6 ->
-                    new Command.Acquire(session, number, 0, random.nextInt(8) > 0, request());
+                    Command.of(
+                            new Request.Acquire(
+                                    session, number, 0, random.nextInt(8) > 0, request()));
             case 7, 8, 9, 10, 11, 12 ->
                     holds.isEmpty() ? new Command.Stamp() : onHold(session, any(holds));
             case 13 ->
-                    new Command.CancelAcquire(session, number, 0, number - 1 - random.nextInt(9));
+                    Command.of(
+                            new Request.CancelAcquire(
+                                    session, number, 0, number - 1 - random.nextInt(9)));
             case 14, 15 ->
-                    new Command.ResizeSemaphore(
-                            session, number, 0, SEMAPHORE, 1 + random.nextInt(5), lifetime());
+                    Command.of(
+                            new Request.ResizeWithLifetime(
+                                    session,
+                                    number,
+                                    0,
+                                    SEMAPHORE,
+                                    1 + random.nextInt(5),
+                                    lifetime()));
             case 16 ->
-                    new Command.CountDown(
-                            session, number, 0, LATCH, count(), random.nextInt(3), lifetime());
+                    Command.of(
+                            new Request.CountDownWithLifetime(
+                                    session,
+                                    number,
+                                    0,
+                                    LATCH,
+                                    count(),
+                                    random.nextInt(3),
+                                    lifetime()));
             case 17 -> sent.isEmpty() ? new Command.Stamp() : any(sent);
             case 18 -> isFormat6() ? deletion(session) : new Command.Stamp();
             default ->
@@ -104,21 +122,38 @@ public final class RandomLog {
         }
         if (hold.isReservation()) {
             LockRequest wanted = request(name, LockMode.MUTEX, List.of());
-            return new Command.TakeUp(session, number, 0, wanted, hold.token(), SECRET);
+            return Command.of(new Request.TakeUp(session, number, 0, wanted, hold.token(), SECRET));
         }
         return switch (choice) {
-            case 1, 2 -> new Command.CancelAcquire(claim.session(), number, 0, claim.number());
+            case 1, 2 ->
+                    Command.of(
+                            new Request.CancelAcquire(claim.session(), number, 0, claim.number()));
             case 3, 4 ->
-                    new Command.DetachHold(
-                            claim.session(), number, 0, name, owner, hold.token(), 90, SECRET);
-            default -> new Command.Release(claim.session(), number, 0, name, owner, hold.token());
+                    Command.of(
+                            new Request.DetachHold(
+                                    claim.session(),
+                                    number,
+                                    0,
+                                    name,
+                                    owner,
+                                    hold.token(),
+                                    90,
+                                    SECRET));
+            default ->
+                    Command.of(
+                            new Request.Release(
+                                    claim.session(), number, 0, name, owner, hold.token()));
         };
     }
 
     private Command deletion(SessionId session) {
         return switch (random.nextInt(4)) {
-            case 0 -> new Command.Delete(session, number, 0, LATCH, LockMode.Kind.LATCH);
-            case 1 -> new Command.Delete(session, number, 0, SEMAPHORE, LockMode.Kind.SEMAPHORE);
+            case 0 ->
+                    Command.of(new Request.Delete(session, number, 0, LATCH, LockMode.Kind.LATCH));
+            case 1 ->
+                    Command.of(
+                            new Request.Delete(
+                                    session, number, 0, SEMAPHORE, LockMode.Kind.SEMAPHORE));
             case 2 -> new Command.ForceDelete(any(List.of(LATCH, SEMAPHORE)));
             default -> new Command.ForceDelete(any(MUTEXES));
         };

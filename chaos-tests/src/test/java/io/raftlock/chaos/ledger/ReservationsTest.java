@@ -6,9 +6,9 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Snapshot;
 
 import org.junit.jupiter.api.Test;
@@ -36,8 +36,8 @@ class ReservationsTest {
         holds.takenUp(claim(3, 0), TOKEN, 3, 3);
     }
 
-    private static Command.DetachHold detach() {
-        return new Command.DetachHold(SESSION, 2, 0, K, 1, TOKEN, 100, 5);
+    private static Request.DetachHold detach() {
+        return new Request.DetachHold(SESSION, 2, 0, K, 1, TOKEN, 100, 5);
     }
 
     /** Returns the tokens that keep the lock after a request has met it at that time. */
@@ -70,7 +70,7 @@ class ReservationsTest {
     @Test
     void aMinimumHoldSurvivesDetachAndTakeUp() {
         detachAndTakeUp(Snapshot.LIFETIMES_FORMAT, 200);
-        holds.released(new Command.Release(SESSION, 4, 0, K, 3, 3), 4);
+        holds.released(new Request.Release(SESSION, 4, 0, K, 3, 3), 4);
         assertThat(tokensAt(199)).containsExactly(3L);
         assertThat(tokensAt(200)).isEmpty();
     }

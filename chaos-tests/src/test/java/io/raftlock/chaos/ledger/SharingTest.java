@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class SharingTest {
         assertThat(sharing.countDown(down(1), 30)).isEqualTo(2);
     }
 
-    private static Command.CountDown down(int by) {
-        return new Command.CountDown(SESSION, 1, 0, K, 3, by);
+    private static Request.CountDownWithLifetime down(int by) {
+        return new Request.CountDownWithLifetime(SESSION, 1, 0, K, 3, by, 0);
     }
 }

@@ -14,6 +14,7 @@ import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.LoopbackNetwork;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
@@ -314,7 +315,7 @@ class LoopbackClusterIT {
                 EntryCodec.decode(ByteBuffer.wrap(recorded.entry()), Formats.NEWEST)
                         .commands()
                         .stream()
-                        .filter(Command.Acquire.class::isInstance)
+                        .filter(Request.Acquire.class::isInstance)
                         .toList();
         if (!acquires.isEmpty()) {
             String text = "term " + recorded.term() + " " + acquires;

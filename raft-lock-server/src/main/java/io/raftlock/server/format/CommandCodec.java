@@ -3,6 +3,7 @@ package io.raftlock.server.format;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
@@ -95,25 +96,41 @@ final class CommandCodec {
             case EXPIRE_SESSION -> writeExpireSession(out, (Command.ExpireSession) command);
             case CHECKPOINT_TTL -> writeCheckpointTtl(out, (Command.CheckpointTtl) command);
             case RESET_TTL -> out.writeLong(((Command.ResetTtl) command).session().value());
-            case ACQUIRE -> writeAcquire(out, (Command.Acquire) command);
+            case ACQUIRE ->
+                    writeAcquire(out, (Request.Acquire) ((Command.Numbered) command).request());
             case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                    writeWithOptions(out, (Command.Acquire) command);
-            case EXTEND_HOLD -> writeExtendHold(out, (Command.ExtendHold) command);
-            case DETACH_HOLD -> writeDetachHold(out, (Command.DetachHold) command);
-            case TAKE_UP -> writeTakeUp(out, (Command.TakeUp) command);
+                    writeWithOptions(out, (Request.Acquire) ((Command.Numbered) command).request());
+            case EXTEND_HOLD ->
+                    writeExtendHold(
+                            out, (Request.ExtendHold) ((Command.Numbered) command).request());
+            case DETACH_HOLD ->
+                    writeDetachHold(
+                            out, (Request.DetachHold) ((Command.Numbered) command).request());
+            case TAKE_UP ->
+                    writeTakeUp(out, (Request.TakeUp) ((Command.Numbered) command).request());
             case RESIZE_SEMAPHORE, RESIZE_WITH_LIFETIME ->
-                    StoredCodec.write(out, (Command.ResizeSemaphore) command);
+                    StoredCodec.write(
+                            out,
+                            (Request.ResizeWithLifetime) ((Command.Numbered) command).request());
             case COUNT_DOWN, COUNT_DOWN_WITH_LIFETIME ->
-                    StoredCodec.write(out, (Command.CountDown) command);
-            case DELETE -> StoredCodec.write(out, (Command.Delete) command);
+                    StoredCodec.write(
+                            out,
+                            (Request.CountDownWithLifetime) ((Command.Numbered) command).request());
+            case DELETE ->
+                    StoredCodec.write(out, (Request.Delete) ((Command.Numbered) command).request());
             case FORCE_DELETE -> out.writeName(((Command.ForceDelete) command).name());
-            case CANCEL_ACQUIRE -> writeCancelAcquire(out, (Command.CancelAcquire) command);
-            case RELEASE -> writeRelease(out, (Command.Release) command);
+            case CANCEL_ACQUIRE ->
+                    writeCancelAcquire(
+                            out, (Request.CancelAcquire) ((Command.Numbered) command).request());
+            case RELEASE ->
+                    writeRelease(out, (Request.Release) ((Command.Numbered) command).request());
             case EXPIRE_HOLD -> writeExpireHold(out, (Command.ExpireHold) command);
             case RAISE_FORMAT -> out.writeByte(((Command.RaiseFormat) command).format());
             case SET_MEMBERSHIP ->
                     MembershipCodec.write(out, ((Command.SetMembership) command).membership());
-            case RENEW_TOKENS -> RecallCodec.write(out, (Command.RenewTokens) command);
+            case RENEW_TOKENS ->
+                    RecallCodec.write(
+                            out, (Request.RenewTokens) ((Command.Numbered) command).request());
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     RecallCodec.write(out, (Command.ForceRelease) command);
             case SET_QUOTA, SET_QUOTA_OF_STORED ->
@@ -130,10 +147,10 @@ final class CommandCodec {
             case CHANGE_USER -> new Command.ChangeUser(UserCodec.readChange(in));
             case CLOSE_SESSION -> new Command.CloseSession(readSession(in), readSecret(in));
             case EXPIRE_SESSION -> new Command.ExpireSession(readSession(in), in.readLong());
-            case ACQUIRE -> readAcquire(in, OptionsCodec.Options.NONE);
-            case ACQUIRE_WITH_OPTIONS -> readAcquire(in, OptionsCodec.read(in));
+            case ACQUIRE -> Command.of(readAcquire(in, OptionsCodec.Options.NONE));
+            case ACQUIRE_WITH_OPTIONS -> Command.of(readAcquire(in, OptionsCodec.read(in)));
             case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                    readAcquire(in, OptionsCodec.readWithCaching(in));
+                    Command.of(readAcquire(in, OptionsCodec.readWithCaching(in)));
             case RENEW_TOKENS -> RecallCodec.readRenewTokens(in);
             case FORCE_RELEASE -> RecallCodec.readForceRelease(in, false);
             case FORCE_RELEASE_OF_SESSION -> RecallCodec.readForceRelease(in, true);
@@ -198,7 +215,7 @@ final class CommandCodec {
         out.writeLong(checkpoint.silentMillis());
     }
 
-    private static void writeAcquire(FieldWriter out, Command.Acquire acquire) throws IOException {
+    private static void writeAcquire(FieldWriter out, Request.Acquire acquire) throws IOException {
         LockRequest lock = acquire.lock();
         writeNumbered(out, acquire);
         out.writeName(lock.name());
@@ -208,13 +225,13 @@ final class CommandCodec {
         out.writeText(lock.metadata());
     }
 
-    private static void writeWithOptions(FieldWriter out, Command.Acquire acquire)
+    private static void writeWithOptions(FieldWriter out, Request.Acquire acquire)
             throws IOException {
         OptionsCodec.write(out, acquire.lock());
         writeAcquire(out, acquire);
     }
 
-    private static Command.Acquire readAcquire(FieldReader in, OptionsCodec.Options options)
+    private static Request.Acquire readAcquire(FieldReader in, OptionsCodec.Options options)
             throws IOException {
         SessionId session = readSession(in);
         long number = in.readLong();
@@ -225,21 +242,22 @@ final class CommandCodec {
         LockRequest lock =
                 new LockRequest(
                         name, owner, in.readLong(), in.readText(), options.mode(), options.terms());
-        return new Command.Acquire(session, number, answeredUpTo, queue, lock);
+        return new Request.Acquire(session, number, answeredUpTo, queue, lock);
     }
 
-    private static void writeCancelAcquire(FieldWriter out, Command.CancelAcquire cancel)
+    private static void writeCancelAcquire(FieldWriter out, Request.CancelAcquire cancel)
             throws IOException {
         writeNumbered(out, cancel);
         out.writeLong(cancel.acquireNumber());
     }
 
     private static Command readCancelAcquire(FieldReader in) throws IOException {
-        return new Command.CancelAcquire(
-                readSession(in), in.readLong(), in.readLong(), in.readLong());
+        return Command.of(
+                new Request.CancelAcquire(
+                        readSession(in), in.readLong(), in.readLong(), in.readLong()));
     }
 
-    private static void writeRelease(FieldWriter out, Command.Release release) throws IOException {
+    private static void writeRelease(FieldWriter out, Request.Release release) throws IOException {
         writeNumbered(out, release);
         out.writeName(release.name());
         out.writeLong(release.owner());
@@ -247,16 +265,17 @@ final class CommandCodec {
     }
 
     private static Command readRelease(FieldReader in) throws IOException {
-        return new Command.Release(
-                readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readLong(),
-                in.readLong());
+        return Command.of(
+                new Request.Release(
+                        readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readLong(),
+                        in.readLong()));
     }
 
-    private static void writeExtendHold(FieldWriter out, Command.ExtendHold extend)
+    private static void writeExtendHold(FieldWriter out, Request.ExtendHold extend)
             throws IOException {
         writeNumbered(out, extend);
         out.writeName(extend.name());
@@ -266,17 +285,18 @@ final class CommandCodec {
     }
 
     private static Command readExtendHold(FieldReader in) throws IOException {
-        return new Command.ExtendHold(
-                readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong());
+        return Command.of(
+                new Request.ExtendHold(
+                        readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong()));
     }
 
-    private static void writeDetachHold(FieldWriter out, Command.DetachHold detach)
+    private static void writeDetachHold(FieldWriter out, Request.DetachHold detach)
             throws IOException {
         writeNumbered(out, detach);
         out.writeName(detach.name());
@@ -287,23 +307,24 @@ final class CommandCodec {
     }
 
     private static Command readDetachHold(FieldReader in) throws IOException {
-        return new Command.DetachHold(
-                readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong());
+        return Command.of(
+                new Request.DetachHold(
+                        readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong()));
     }
 
-    private static void writeTakeUp(FieldWriter out, Command.TakeUp takeUp) throws IOException {
+    private static void writeTakeUp(FieldWriter out, Request.TakeUp takeUp) throws IOException {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());
         writeWithOptions(
                 out,
-                new Command.Acquire(
+                new Request.Acquire(
                         takeUp.session(),
                         takeUp.number(),
                         takeUp.answeredUpTo(),
@@ -314,18 +335,19 @@ final class CommandCodec {
     private static Command readTakeUp(FieldReader in) throws IOException {
         long token = in.readLong();
         long secret = in.readLong();
-        Command.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
-        if (acquire.kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
+        Request.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
+        if (Command.of(acquire).kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
             // Nodes that have only the older formats cannot read such a mode, and all must agree.
             throw new UnreadableException("a take-up of more permits than are declared");
         }
-        return new Command.TakeUp(
-                acquire.session(),
-                acquire.number(),
-                acquire.answeredUpTo(),
-                acquire.lock(),
-                token,
-                secret);
+        return Command.of(
+                new Request.TakeUp(
+                        acquire.session(),
+                        acquire.number(),
+                        acquire.answeredUpTo(),
+                        acquire.lock(),
+                        token,
+                        secret));
     }
 
     private static void writeExpireHold(FieldWriter out, Command.ExpireHold expire)
@@ -334,7 +356,7 @@ final class CommandCodec {
         out.writeLong(expire.token());
     }
 
-    static void writeNumbered(FieldWriter out, Command.Numbered command) throws IOException {
+    static void writeNumbered(FieldWriter out, Request.Numbered command) throws IOException {
         out.writeLong(command.session().value());
         out.writeLong(command.number());
         out.writeLong(command.answeredUpTo());

@@ -1,5 +1,6 @@
 package io.raftlock.server.format;
 
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Recall;
@@ -10,7 +11,7 @@ import java.io.IOException;
 final class RecallCodec {
     private RecallCodec() {}
 
-    static void write(FieldWriter out, Command.RenewTokens renew) throws IOException {
+    static void write(FieldWriter out, Request.RenewTokens renew) throws IOException {
         CommandCodec.writeNumbered(out, renew);
         out.writeName(renew.name());
         out.writeLong(renew.owner());
@@ -18,13 +19,14 @@ final class RecallCodec {
     }
 
     static Command readRenewTokens(FieldReader in) throws IOException {
-        return new Command.RenewTokens(
-                CommandCodec.readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readLong(),
-                in.readLong());
+        return Command.of(
+                new Request.RenewTokens(
+                        CommandCodec.readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readLong(),
+                        in.readLong()));
     }
 
     static void write(FieldWriter out, Command.ForceRelease force) throws IOException {

@@ -3,6 +3,7 @@ package io.raftlock.server.format;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolException;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Invariant;
@@ -19,47 +20,49 @@ final class StoredCodec {
 
     // -- commands
 
-    static void write(FieldWriter out, Command.ResizeSemaphore resize) throws IOException {
+    static void write(FieldWriter out, Request.ResizeWithLifetime resize) throws IOException {
         CommandCodec.writeNumbered(out, resize);
         out.writeName(resize.name());
         out.writeInt(resize.permits());
-        if (resize.kind() == Command.Kind.RESIZE_WITH_LIFETIME) {
+        if (resize.lifetimeMillis() != 0) {
             out.writeLong(resize.lifetimeMillis());
         }
     }
 
     static Command readResize(FieldReader in, boolean hasLifetime) throws IOException {
-        return new Command.ResizeSemaphore(
-                CommandCodec.readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readCount(),
-                hasLifetime ? in.readLong() : 0);
+        return Command.of(
+                new Request.ResizeWithLifetime(
+                        CommandCodec.readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readCount(),
+                        hasLifetime ? in.readLong() : 0));
     }
 
-    static void write(FieldWriter out, Command.CountDown down) throws IOException {
+    static void write(FieldWriter out, Request.CountDownWithLifetime down) throws IOException {
         CommandCodec.writeNumbered(out, down);
         out.writeName(down.name());
         out.writeInt(down.count());
         out.writeInt(down.by());
-        if (down.kind() == Command.Kind.COUNT_DOWN_WITH_LIFETIME) {
+        if (down.lifetimeMillis() != 0) {
             out.writeLong(down.lifetimeMillis());
         }
     }
 
     static Command readCountDown(FieldReader in, boolean hasLifetime) throws IOException {
-        return new Command.CountDown(
-                CommandCodec.readSession(in),
-                in.readLong(),
-                in.readLong(),
-                in.readName(),
-                in.readCount(),
-                in.readCount(),
-                hasLifetime ? in.readLong() : 0);
+        return Command.of(
+                new Request.CountDownWithLifetime(
+                        CommandCodec.readSession(in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readName(),
+                        in.readCount(),
+                        in.readCount(),
+                        hasLifetime ? in.readLong() : 0));
     }
 
-    static void write(FieldWriter out, Command.Delete delete) throws IOException {
+    static void write(FieldWriter out, Request.Delete delete) throws IOException {
         CommandCodec.writeNumbered(out, delete);
         out.writeName(delete.name());
         out.writeByte(delete.of().code());
@@ -67,12 +70,13 @@ final class StoredCodec {
 
     static Command readDelete(FieldReader in) throws IOException {
         try {
-            return new Command.Delete(
-                    CommandCodec.readSession(in),
-                    in.readLong(),
-                    in.readLong(),
-                    in.readName(),
-                    LockMode.Kind.of(in.readByte()));
+            return Command.of(
+                    new Request.Delete(
+                            CommandCodec.readSession(in),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readName(),
+                            LockMode.Kind.of(in.readByte())));
         } catch (ProtocolException unknown) {
             throw new UnreadableException("unknown kind of lock", unknown);
         }

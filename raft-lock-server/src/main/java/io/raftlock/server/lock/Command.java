@@ -6,9 +6,12 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -73,224 +76,6 @@ public sealed interface Command {
         @Override
         public Kind kind() {
             return Kind.RESET_TTL;
-        }
-    }
-
-    /**
-     * Asks for a lock.
-     *
-     * @param number of the request in its session, used once
-     * @param answeredUpTo the client has the answers of all its requests up to this number
-     * @param queue whether to wait when the lock is taken
-     */
-    record Acquire(
-            SessionId session, long number, long answeredUpTo, boolean queue, LockRequest lock)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            if (lock.mode().permits() > lock.mode().limit()) {
-                return Kind.ACQUIRE_ABOVE_DECLARED;
-            }
-            if (lock.terms().hasCaching()) {
-                return Kind.ACQUIRE_WITH_CACHING;
-            }
-            return lock.mode().equals(LockMode.MUTEX) && lock.terms().equals(AcquireTerms.NONE)
-                    ? Kind.ACQUIRE
-                    : Kind.ACQUIRE_WITH_OPTIONS;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return lock.names();
-        }
-    }
-
-    /** Cancels the acquire of that number, whether it waits, holds, or has yet to arrive. */
-    record CancelAcquire(SessionId session, long number, long answeredUpTo, long acquireNumber)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.CANCEL_ACQUIRE;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of();
-        }
-    }
-
-    record Release(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            long owner,
-            long token)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.RELEASE;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of();
-        }
-    }
-
-    /**
-     * Sets another end for a hold.
-     *
-     * @param holdMillis from now on
-     */
-    record ExtendHold(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            long owner,
-            long token,
-            long holdMillis)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.EXTEND_HOLD;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
-        }
-    }
-
-    /**
-     * Replaces the hold of a mutex by a reservation.
-     *
-     * @param reservedMillis from now on
-     * @param secret with which the lock can be taken up, not 0
-     */
-    record DetachHold(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            long owner,
-            long token,
-            long reservedMillis,
-            long secret)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.DETACH_HOLD;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
-        }
-    }
-
-    /**
-     * Acquires a lock that was detached.
-     *
-     * @param token of the hold that was detached
-     */
-    record TakeUp(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockRequest lock,
-            long token,
-            long secret)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.TAKE_UP;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return lock.names();
-        }
-    }
-
-    /**
-     * Sets the permits of a semaphore.
-     *
-     * @param lifetimeMillis after which the number is deleted; 0 leaves its end as it is
-     */
-    record ResizeSemaphore(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            int permits,
-            long lifetimeMillis)
-            implements Numbered {
-        public ResizeSemaphore(
-                SessionId session, long number, long answeredUpTo, LockName name, int permits) {
-            this(session, number, answeredUpTo, name, permits, 0);
-        }
-
-        @Override
-        public Kind kind() {
-            return lifetimeMillis == 0 ? Kind.RESIZE_SEMAPHORE : Kind.RESIZE_WITH_LIFETIME;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
-        }
-    }
-
-    /**
-     * Counts a latch down.
-     *
-     * @param by how much; 0 only asks
-     * @param lifetimeMillis after which the latch is deleted; 0 leaves its end as it is
-     */
-    record CountDown(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            int count,
-            int by,
-            long lifetimeMillis)
-            implements Numbered {
-        public CountDown(
-                SessionId session,
-                long number,
-                long answeredUpTo,
-                LockName name,
-                int count,
-                int by) {
-            this(session, number, answeredUpTo, name, count, by, 0);
-        }
-
-        @Override
-        public Kind kind() {
-            return lifetimeMillis == 0 ? Kind.COUNT_DOWN : Kind.COUNT_DOWN_WITH_LIFETIME;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
-        }
-    }
-
-    /** Deletes a latch, or the number that was set for a semaphore. */
-    record Delete(
-            SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
-            implements Numbered {
-        @Override
-        public Kind kind() {
-            return Kind.DELETE;
-        }
-
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
         }
     }
 
@@ -366,26 +151,6 @@ public sealed interface Command {
         }
     }
 
-    /** Asks for new spare tokens of a cached lock. */
-    record RenewTokens(
-            SessionId session,
-            long number,
-            long answeredUpTo,
-            LockName name,
-            long owner,
-            long token)
-            implements Numbered {
-        @Override
-        public List<LockName> used() {
-            return List.of(name);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.RENEW_TOKENS;
-        }
-    }
-
     /**
      * An operator takes a lock from its holders.
      *
@@ -435,16 +200,94 @@ public sealed interface Command {
         }
     }
 
-    /** A request of a client, which takes effect at most once by its number. */
-    sealed interface Numbered extends Command {
-        SessionId session();
+    /**
+     * A request of a client, which takes effect at most once by its number.
+     *
+     * @param request a count-down or a resize is always in its form with a lifetime, which may be 0
+     */
+    record Numbered(Request.Numbered request) implements Command {
+        public Numbered {
+            if (request instanceof Request.CountDown down) {
+                request =
+                        new Request.CountDownWithLifetime(
+                                down.session(),
+                                down.number(),
+                                down.answeredUpTo(),
+                                down.name(),
+                                down.count(),
+                                down.by(),
+                                0);
+            } else if (request instanceof Request.ResizeSemaphore resize) {
+                request =
+                        new Request.ResizeWithLifetime(
+                                resize.session(),
+                                resize.number(),
+                                resize.answeredUpTo(),
+                                resize.name(),
+                                resize.permits(),
+                                0);
+            }
+        }
 
-        long number();
+        @Override
+        public Kind kind() {
+            return switch (request.operation()) {
+                case ACQUIRE -> kindOfAcquire(((Request.Acquire) request).lock());
+                case CANCEL_ACQUIRE -> Kind.CANCEL_ACQUIRE;
+                case RELEASE -> Kind.RELEASE;
+                case EXTEND_HOLD -> Kind.EXTEND_HOLD;
+                case DETACH_HOLD -> Kind.DETACH_HOLD;
+                case TAKE_UP -> Kind.TAKE_UP;
+                case RENEW_TOKENS -> Kind.RENEW_TOKENS;
+                case RESIZE ->
+                        ((Request.ResizeWithLifetime) request).lifetimeMillis() == 0
+                                ? Kind.RESIZE_SEMAPHORE
+                                : Kind.RESIZE_WITH_LIFETIME;
+                case COUNT_DOWN ->
+                        ((Request.CountDownWithLifetime) request).lifetimeMillis() == 0
+                                ? Kind.COUNT_DOWN
+                                : Kind.COUNT_DOWN_WITH_LIFETIME;
+                case DELETE -> Kind.DELETE;
+            };
+        }
 
-        long answeredUpTo();
+        private static Kind kindOfAcquire(LockRequest lock) {
+            if (lock.mode().permits() > lock.mode().limit()) {
+                return Kind.ACQUIRE_ABOVE_DECLARED;
+            }
+            if (lock.terms().hasCaching()) {
+                return Kind.ACQUIRE_WITH_CACHING;
+            }
+            return lock.mode().equals(LockMode.MUTEX) && lock.terms().equals(AcquireTerms.NONE)
+                    ? Kind.ACQUIRE
+                    : Kind.ACQUIRE_WITH_OPTIONS;
+        }
 
-        /** Returns the locks that only those may name who may acquire them. */
-        List<LockName> used();
+        /** Returns the locks for which the request needs the right to acquire. */
+        public List<LockName> used() {
+            return switch (request.operation()) {
+                case ACQUIRE -> ((Request.Acquire) request).lock().names();
+                case TAKE_UP -> ((Request.TakeUp) request).lock().names();
+                case CANCEL_ACQUIRE, RELEASE -> List.of();
+                case EXTEND_HOLD -> List.of(((Request.ExtendHold) request).name());
+                case DETACH_HOLD -> List.of(((Request.DetachHold) request).name());
+                case RENEW_TOKENS -> List.of(((Request.RenewTokens) request).name());
+                case RESIZE -> List.of(((Request.ResizeWithLifetime) request).name());
+                case COUNT_DOWN -> List.of(((Request.CountDownWithLifetime) request).name());
+                case DELETE -> List.of(((Request.Delete) request).name());
+            };
+        }
+    }
+
+    static Numbered of(Request.Numbered request) {
+        return new Numbered(request);
+    }
+
+    /**
+     * Returns the client's request that a {@link Numbered} command carries; null for all others.
+     */
+    default Request.@Nullable Numbered request() {
+        return null;
     }
 
     Kind kind();

@@ -5,6 +5,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,46 +59,27 @@ final class LockCommands {
 
     /** Carries out a request that has not been here before. */
     Outcome perform(LogPosition at, Session session, Command.Numbered command) {
-        return switch (command.kind()) {
-            case ACQUIRE, ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                    acquire(at, session, (Command.Acquire) command);
-            case CANCEL_ACQUIRE -> cancelAcquire(at, session, (Command.CancelAcquire) command);
-            case RELEASE -> release(at, session, (Command.Release) command);
-            case EXTEND_HOLD -> extendHold(session, (Command.ExtendHold) command);
-            case DETACH_HOLD -> reservations.detach(session, (Command.DetachHold) command);
-            case TAKE_UP -> reservations.takeUp(at, session, (Command.TakeUp) command);
-            case RESIZE_SEMAPHORE, RESIZE_WITH_LIFETIME -> {
+        Request.Numbered request = command.request();
+        return switch (request.operation()) {
+            case ACQUIRE -> acquire(at, session, (Request.Acquire) request);
+            case CANCEL_ACQUIRE -> cancelAcquire(at, session, (Request.CancelAcquire) request);
+            case RELEASE -> release(at, session, (Request.Release) request);
+            case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
+            case DETACH_HOLD -> reservations.detach(session, (Request.DetachHold) request);
+            case TAKE_UP -> reservations.takeUp(at, session, (Request.TakeUp) request);
+            case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
+            case RESIZE -> {
                 endExpired(at, command.used());
-                yield stored.resize(at, session, (Command.ResizeSemaphore) command);
+                yield stored.resize(at, session, (Request.ResizeWithLifetime) request);
             }
-            case COUNT_DOWN, COUNT_DOWN_WITH_LIFETIME -> {
+            case COUNT_DOWN -> {
                 endExpired(at, command.used());
-                yield stored.countDown(at, session, (Command.CountDown) command);
+                yield stored.countDown(at, session, (Request.CountDownWithLifetime) request);
             }
             case DELETE -> {
                 endExpired(at, command.used());
-                yield stored.delete(at, (Command.Delete) command);
+                yield stored.delete(at, (Request.Delete) request);
             }
-            case RENEW_TOKENS -> renewTokens(session, (Command.RenewTokens) command);
-            case OPEN_SESSION,
-                    FORCE_RELEASE,
-                    FORCE_RELEASE_OF_SESSION,
-                    FORCE_DELETE,
-                    SET_QUOTA,
-                    SET_QUOTA_OF_STORED,
-                    OPEN_SESSION_OF_USER,
-                    CHANGE_USER,
-                    CLOSE_SESSION,
-                    EXPIRE_SESSION,
-                    CHECKPOINT_TTL,
-                    RESET_TTL,
-                    EXPIRE_HOLD,
-                    STAMP,
-                    RAISE_FORMAT,
-                    SET_MEMBERSHIP,
-                    RESTART_GRACE,
-                    MALFORMED ->
-                    throw new IllegalArgumentException("not a request with a number: " + command);
         };
     }
 
@@ -111,7 +93,7 @@ final class LockCommands {
         }
     }
 
-    private Outcome acquire(LogPosition at, Session session, Command.Acquire acquire) {
+    private Outcome acquire(LogPosition at, Session session, Request.Acquire acquire) {
         if (!RequestBounds.hold(acquire.lock())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
@@ -183,7 +165,7 @@ final class LockCommands {
         return new Outcome.Queued(locks.enqueue(claim));
     }
 
-    private Outcome cancelAcquire(LogPosition at, Session session, Command.CancelAcquire cancel) {
+    private Outcome cancelAcquire(LogPosition at, Session session, Request.CancelAcquire cancel) {
         Outcome.Refused cancelled = new Outcome.Refused(ErrorCode.CANCELLED);
         Claim claim = session.claim(cancel.acquireNumber());
         if (claim == null) {
@@ -204,7 +186,7 @@ final class LockCommands {
         return new Outcome.Cancelled();
     }
 
-    private Outcome release(LogPosition at, Session session, Command.Release release) {
+    private Outcome release(LogPosition at, Session session, Request.Release release) {
         Grant hold = find(release.name(), session, release.owner(), release.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
@@ -213,7 +195,7 @@ final class LockCommands {
         return new Outcome.Released();
     }
 
-    private Outcome renewTokens(Session session, Command.RenewTokens renew) {
+    private Outcome renewTokens(Session session, Request.RenewTokens renew) {
         Grant hold = find(renew.name(), session, renew.owner(), renew.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
@@ -222,7 +204,7 @@ final class LockCommands {
         return new Outcome.Granted(hold.token(), hold.deadlineMillis());
     }
 
-    private Outcome extendHold(Session session, Command.ExtendHold extend) {
+    private Outcome extendHold(Session session, Request.ExtendHold extend) {
         if (extend.holdMillis() <= 0 || extend.holdMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }

@@ -4,6 +4,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -123,7 +124,6 @@ public final class LockStateMachine {
     }
 
     private Outcome apply(LogPosition at, Command command) {
-
         return switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER ->
                     sessionCommands.openSession(
@@ -250,8 +250,10 @@ public final class LockStateMachine {
     }
 
     /** Returns the cached holds that the acquire would meet if it were applied now. */
-    public List<Grant> cachedHolds(Command.Acquire acquire) {
-        return isNew(acquire) && access.mayAcquire(sessions.get(acquire.session()), acquire.used())
+    public List<Grant> cachedHolds(Request.Acquire acquire) {
+        return isNew(acquire)
+                        && access.mayAcquire(
+                                sessions.get(acquire.session()), acquire.lock().names())
                 ? recalls.cachedHolds(acquire.lock())
                 : List.of();
     }
@@ -276,19 +278,20 @@ public final class LockStateMachine {
         if (command instanceof Command.OpenSession open) {
             return sessions.find(open.secret()) == null;
         }
-        if (!(command instanceof Command.Numbered request) || !isNew(request)) {
+        Request.Numbered request = command.request();
+        if (request == null || !isNew(request)) {
             return false;
         }
-        if (request instanceof Command.CountDown down) {
+        if (request instanceof Request.CountDownWithLifetime down) {
             return (down.by() > 0 || !rules.storesOnlyWhatWasWritten())
                     && !locks.latches().has(down.name());
         }
-        return request instanceof Command.ResizeSemaphore resize
+        return request instanceof Request.ResizeWithLifetime resize
                 ? !locks.limits().has(resize.name())
-                : request instanceof Command.Acquire;
+                : request instanceof Request.Acquire;
     }
 
-    private boolean isNew(Command.Numbered request) {
+    private boolean isNew(Request.Numbered request) {
         Session session = sessions.find(request.session());
         return session != null && session.requests().answerTo(request.number()) == null;
     }
@@ -406,7 +409,7 @@ public final class LockStateMachine {
     }
 
     /** Whether the acquire would do nothing but wait for its lock if it were applied now. */
-    public boolean wouldQueue(Command.Acquire acquire) {
+    public boolean wouldQueue(Request.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
         return acquire.queue()
                 && availability.objectionTo(claim) == null
@@ -417,16 +420,17 @@ public final class LockStateMachine {
     // -- requests that take effect once
 
     private Outcome applyOnce(LogPosition at, Command.Numbered command) {
-        Session session = sessions.find(command.session());
+        Request.Numbered request = command.request();
+        Session session = sessions.find(request.session());
         if (session == null) {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
         sessions.touch(session, at);
-        if (command.number() <= 0 || command.answeredUpTo() >= command.number()) {
+        if (request.number() <= 0 || request.answeredUpTo() >= request.number()) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        session.requests().acknowledge(command.answeredUpTo());
-        Outcome firstAnswer = session.requests().answerTo(command.number());
+        session.requests().acknowledge(request.answeredUpTo());
+        Outcome firstAnswer = session.requests().answerTo(request.number());
         if (firstAnswer != null) {
             return firstAnswer;
         }
@@ -437,7 +441,7 @@ public final class LockStateMachine {
                 !access.isOn() || access.mayAcquire(session, command.used())
                         ? lockCommands.perform(at, session, command)
                         : new Outcome.Refused(ErrorCode.DENIED);
-        session.requests().put(command.number(), outcome);
+        session.requests().put(request.number(), outcome);
         return outcome;
     }
 

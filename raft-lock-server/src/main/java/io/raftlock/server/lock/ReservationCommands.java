@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 /** Carries out the commands that detach holds and take them up. Owned by the state machine. */
 final class ReservationCommands {
@@ -17,7 +18,7 @@ final class ReservationCommands {
         this.rules = rules;
     }
 
-    Outcome detach(Session session, Command.DetachHold detach) {
+    Outcome detach(Session session, Request.DetachHold detach) {
         long clockMillis = claims.clockMillis();
         long reservedMillis = detach.reservedMillis();
         if (reservedMillis == 0
@@ -42,7 +43,7 @@ final class ReservationCommands {
         return new Outcome.Granted(hold.token(), untilMillis);
     }
 
-    Outcome takeUp(LogPosition at, Session session, Command.TakeUp takeUp) {
+    Outcome takeUp(LogPosition at, Session session, Request.TakeUp takeUp) {
         LockRequest wanted = takeUp.lock();
         if (!RequestBounds.hold(wanted)
                 || !RequestBounds.canBeReserved(wanted)
@@ -72,7 +73,7 @@ final class ReservationCommands {
     }
 
     /** A restore gives a reservation another token, which its owner does not know. */
-    private long reservedToken(Command.TakeUp takeUp) {
+    private long reservedToken(Request.TakeUp takeUp) {
         Lock lock = locks.find(takeUp.lock().name());
         Grant hold = lock == null ? null : lock.oldestGrant();
         boolean isRestored =

@@ -4,6 +4,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ final class StoredCommands {
 
     // -- semaphores
 
-    Outcome resize(LogPosition at, Session session, Command.ResizeSemaphore resize) {
+    Outcome resize(LogPosition at, Session session, Request.ResizeWithLifetime resize) {
         LockName name = resize.name();
         if (!RequestBounds.isCount(resize.permits())
                 || !RequestBounds.isDuration(resize.lifetimeMillis())) {
@@ -95,7 +96,7 @@ final class StoredCommands {
 
     // -- latches
 
-    Outcome countDown(LogPosition at, Session session, Command.CountDown down) {
+    Outcome countDown(LogPosition at, Session session, Request.CountDownWithLifetime down) {
         LockName name = down.name();
         if (!RequestBounds.isCount(down.count())
                 || down.by() < 0
@@ -127,7 +128,10 @@ final class StoredCommands {
     }
 
     private void store(
-            Session session, Command.CountDown down, @Nullable LatchRecord before, int remaining) {
+            Session session,
+            Request.CountDownWithLifetime down,
+            @Nullable LatchRecord before,
+            int remaining) {
         if (before != null
                 && !before.isOpen()
                 && remaining == 0
@@ -191,7 +195,7 @@ final class StoredCommands {
 
     // -- both
 
-    Outcome delete(LogPosition at, Command.Delete delete) {
+    Outcome delete(LogPosition at, Request.Delete delete) {
         return switch (delete.of()) {
             case LATCH -> deleted(deleteLatchIfAny(at, delete.name()));
             case SEMAPHORE -> deleted(deleteLimitIfAny(at, delete.name()));

@@ -15,9 +15,9 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Applied;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
@@ -314,7 +314,7 @@ public final class ServerMetrics implements AutoCloseable {
             // A cancel of no acquire only takes its number, as when an HTTP caller collects a
             // grant.
             if (counted.get(at) instanceof Outcome.Cancelled
-                    && !(entry.commands().get(at) instanceof Command.CancelAcquire cancel
+                    && !(entry.commands().get(at).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
                 counted.set(at, new Outcome.Done());
             }

@@ -1,8 +1,8 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.session.NodeClock;
 
@@ -30,7 +30,7 @@ final class AcquireTimes {
         grantedAfterNanos = observer;
     }
 
-    void answered(Command.Acquire acquire, Outcome outcome, long arrivalNanos) {
+    void answered(Request.Acquire acquire, Outcome outcome, long arrivalNanos) {
         if (outcome instanceof Outcome.Granted) {
             grantedAfterNanos.accept(clock.nanos() - arrivalNanos);
         } else if (outcome instanceof Outcome.Queued) {

@@ -1,11 +1,11 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.ClaimState;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
@@ -55,7 +55,7 @@ final class DeferredTries {
     }
 
     /** Runs the proposal of a try: at once, or later on its connection's event loop. */
-    void submit(ClientConnection from, Command.Acquire acquire, Runnable propose) {
+    void submit(ClientConnection from, Request.Acquire acquire, Runnable propose) {
         // Added during the read, so that no release is applied in between and missed.
         Optional<Try> added =
                 log.read(state -> add(new Try(from, state.cachedHolds(acquire), propose)));

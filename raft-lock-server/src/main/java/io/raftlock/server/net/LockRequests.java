@@ -85,21 +85,22 @@ final class LockRequests {
     /** Handles a request on a connection that speaks for its session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
         Command.Numbered command =
-                request instanceof Request.Acquire acquire
-                        ? command(from, acquire)
-                        : Numbered.command(request);
+                Command.of(
+                        request instanceof Request.Acquire acquire
+                                ? supported(from, acquire)
+                                : request);
         Response objection = format.objectionTo(command);
         if (objection != null) {
             from.send(callId, objection);
-        } else if (command instanceof Command.Acquire acquire) {
-            acquire(from, callId, acquire);
+        } else if (command.request() instanceof Request.Acquire acquire) {
+            acquire(from, callId, command, acquire);
         } else {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         }
     }
 
     /** Leaves out what an acquire can do without, if a member or the client is too old for it. */
-    private Command.Acquire command(ClientConnection from, Request.Acquire request) {
+    private Request.Acquire supported(ClientConnection from, Request.Acquire request) {
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
                 && (OlderVersions.isFirst(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
@@ -108,11 +109,18 @@ final class LockRequests {
         if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {
             lock = lock.timed();
         }
-        return new Command.Acquire(
-                request.session(), request.number(), request.answeredUpTo(), request.queue(), lock);
+        return lock.equals(request.lock())
+                ? request
+                : new Request.Acquire(
+                        request.session(),
+                        request.number(),
+                        request.answeredUpTo(),
+                        request.queue(),
+                        lock);
     }
 
-    private void acquire(ClientConnection from, long callId, Command.Acquire acquire) {
+    private void acquire(
+            ClientConnection from, long callId, Command.Numbered command, Request.Acquire acquire) {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> repeated =
@@ -138,13 +146,13 @@ final class LockRequests {
                             uncollected.applied(acquire);
                         }
                     }
-                    answer(from, callId, acquire, verdict);
+                    answer(from, callId, command, verdict);
                 };
         // As another kind of lock, it cannot queue behind a cached mutex either.
         if (isAnyCached && !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX))) {
-            tries.submit(from, acquire, () -> memory.offer(acquire, answer));
+            tries.submit(from, acquire, () -> memory.offer(command, answer));
         } else {
-            memory.offer(acquire, answer);
+            memory.offer(command, answer);
         }
     }
 
@@ -152,7 +160,7 @@ final class LockRequests {
             ClientConnection to, long callId, Command.Numbered command, Verdict verdict) {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.Cancelled
-                && command instanceof Command.CancelAcquire cancel) {
+                && command.request() instanceof Request.CancelAcquire cancel) {
             cancelled(cancel);
         }
         if (MemoryGuard.isRefusal(command, verdict)) {
@@ -173,21 +181,24 @@ final class LockRequests {
                     to,
                     callId,
                     answers.granted(
-                            command.number(), granted.token(), granted.deadlineMillis(), spare));
+                            command.request().number(),
+                            granted.token(),
+                            granted.deadlineMillis(),
+                            spare));
         } else {
-            answers.answer(to, callId, command.number(), verdict);
+            answers.answer(to, callId, command.request().number(), verdict);
         }
     }
 
     /** A cancel has been applied. */
-    void cancelled(Command.CancelAcquire cancel) {
+    void cancelled(Request.CancelAcquire cancel) {
         times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
         uncollected.cancelled(cancel);
     }
 
     private static boolean wantsTokens(Command command) {
-        return command instanceof Command.RenewTokens
-                || (command instanceof Command.Acquire acquire
+        return command.request() instanceof Request.RenewTokens
+                || (command.request() instanceof Request.Acquire acquire
                         && acquire.lock().terms().isCached());
     }
 

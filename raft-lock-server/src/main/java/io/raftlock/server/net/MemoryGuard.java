@@ -2,6 +2,7 @@ package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
@@ -81,7 +82,7 @@ final class MemoryGuard {
     static boolean isRefusal(Command.Numbered command, Verdict verdict) {
         return verdict instanceof Verdict.Done done
                 && done.outcome() instanceof Outcome.Cancelled
-                && !(command instanceof Command.CancelAcquire);
+                && !(command.request() instanceof Request.CancelAcquire);
     }
 
     private enum Decision {
@@ -97,7 +98,8 @@ final class MemoryGuard {
 
     private Decision decide(LockStateMachine state, Command command) {
         observe(state);
-        if (hasRoom() || !(command instanceof Command.TakeUp || state.addsState(command))) {
+        if (hasRoom()
+                || !(command.request() instanceof Request.TakeUp || state.addsState(command))) {
             return Decision.ADMIT;
         }
         return state.footprintBytes() < limitBytes ? Decision.DELAY : Decision.REFUSE;
@@ -115,13 +117,15 @@ final class MemoryGuard {
 
     private void refuse(Command command, Consumer<Verdict> verdict) {
         warn();
-        if (command instanceof Command.Numbered request) {
+        Request.Numbered request = command.request();
+        if (request != null) {
             log.offer(
-                    new Command.CancelAcquire(
-                            request.session(),
-                            request.number(),
-                            request.answeredUpTo(),
-                            NO_ACQUIRE),
+                    Command.of(
+                            new Request.CancelAcquire(
+                                    request.session(),
+                                    request.number(),
+                                    request.answeredUpTo(),
+                                    NO_ACQUIRE)),
                     verdict);
         } else {
             // A session that another attempt opens holds nothing, and expires.
@@ -143,21 +147,21 @@ final class MemoryGuard {
 
     /** Returns 0 for a command that always passes. */
     private static long mostBytesAdded(Command command) {
-        if (command instanceof Command.Acquire acquire) {
+        if (command.request() instanceof Request.Acquire acquire) {
             long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
             for (LockName other : acquire.lock().terms().others()) {
                 bytes += bytes(other);
             }
             return bytes;
         }
-        if (command instanceof Command.TakeUp takeUp) {
+        if (command.request() instanceof Request.TakeUp takeUp) {
             // Its hold takes the place of a reservation, but brings metadata of its own.
             return bytes(takeUp.lock().metadata());
         }
-        if (command instanceof Command.CountDown down) {
+        if (command.request() instanceof Request.CountDownWithLifetime down) {
             return bytes(down.name());
         }
-        if (command instanceof Command.ResizeSemaphore resize) {
+        if (command.request() instanceof Request.ResizeWithLifetime resize) {
             return bytes(resize.name());
         }
         if (command instanceof Command.OpenSession open) {

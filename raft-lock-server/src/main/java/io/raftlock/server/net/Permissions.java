@@ -60,7 +60,7 @@ final class Permissions {
 
     /** Explains why a command was denied. */
     Response denied(Caller caller, Command.Numbered command) {
-        String user = log.read(state -> state.userOf(command.session()));
+        String user = log.read(state -> state.userOf(command.request().session()));
         return denied(caller, RefusalText.mayNot(user, "acquire", command.used()));
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
@@ -103,7 +104,7 @@ final class UncollectedAcquires {
     }
 
     /** An HTTP acquire has been applied. */
-    void applied(Command.Acquire acquire) {
+    void applied(Request.Acquire acquire) {
         log.read(state -> watchIfUncollected(state, new Key(acquire.session(), acquire.number())));
     }
 
@@ -116,7 +117,7 @@ final class UncollectedAcquires {
     }
 
     /** A cancel has been applied, which settles an acquire if it has its spare number. */
-    void cancelled(Command.CancelAcquire cancel) {
+    void cancelled(Request.CancelAcquire cancel) {
         if (cancel.number() > HttpNumbers.LOWEST) {
             synchronized (this) {
                 watched.remove(new Key(cancel.session(), cancel.number() - 1));
@@ -132,7 +133,7 @@ final class UncollectedAcquires {
      * @return empty if the acquire has to go through the log
      */
     synchronized Optional<Response> answerRepeat(
-            LockStateMachine state, Command.Acquire acquire, Answers answers) {
+            LockStateMachine state, Request.Acquire acquire, Answers answers) {
         Key key = new Key(acquire.session(), acquire.number());
         Claim claim = state.requests().claim(key.session(), key.number()).orElse(null);
         if (claim == null || (isForgotten(state, key) && !watched.containsKey(key))) {
@@ -183,7 +184,7 @@ final class UncollectedAcquires {
      *
      * @param applied told of each cancel that was applied, on the apply thread
      */
-    void expire(Consumer<Command.CancelAcquire> applied) {
+    void expire(Consumer<Request.CancelAcquire> applied) {
         long proposingTerm = term;
         if (proposingTerm != NOT_LEADING && firstDue() != null) {
             log.read(this::cancels)
@@ -191,7 +192,7 @@ final class UncollectedAcquires {
                             cancel ->
                                     log.propose(
                                             proposingTerm,
-                                            cancel,
+                                            Command.of(cancel),
                                             verdict -> {
                                                 if (verdict instanceof Verdict.Done done
                                                         && done.outcome()
@@ -211,9 +212,9 @@ final class UncollectedAcquires {
         return isDue ? first.getKey() : null;
     }
 
-    private synchronized List<Command.CancelAcquire> cancels(LockStateMachine state) {
+    private synchronized List<Request.CancelAcquire> cancels(LockStateMachine state) {
         SessionRequests requests = state.requests();
-        List<Command.CancelAcquire> cancels = new ArrayList<>();
+        List<Request.CancelAcquire> cancels = new ArrayList<>();
         for (int checks = 0; checks < MAX_CHECKS_PER_TURN; checks++) {
             Key key = firstDue();
             Watch watch = key == null ? null : watched.remove(key);
@@ -226,7 +227,7 @@ final class UncollectedAcquires {
             long spare = HttpNumbers.spare(key.number());
             if (requests.isUnused(key.session(), spare)) {
                 renew(key, GRACE_NANOS, watch.visibility());
-                cancels.add(new Command.CancelAcquire(key.session(), spare, 0, key.number()));
+                cancels.add(new Request.CancelAcquire(key.session(), spare, 0, key.number()));
             } else if (isForgotten(state, key) && watch.visibility() != Visibility.MAYBE_REPORTED) {
                 renew(key, GRACE_NANOS, Visibility.HIDDEN);
                 cancels.add(cancelUnderNewNumber(requests, key));
@@ -235,10 +236,10 @@ final class UncollectedAcquires {
         return cancels;
     }
 
-    private static Command.CancelAcquire cancelUnderNewNumber(SessionRequests requests, Key key) {
+    private static Request.CancelAcquire cancelUnderNewNumber(SessionRequests requests, Key key) {
         long id = HttpNumbers.id(requests.answeredUpTo(key.session())) + HttpNumbers.WINDOW;
         long number = HttpNumbers.of(id, "expire " + key.number());
-        return new Command.CancelAcquire(key.session(), number, 0, key.number());
+        return new Request.CancelAcquire(key.session(), number, 0, key.number());
     }
 
     private static boolean isUncollected(LockStateMachine state, Key key) {

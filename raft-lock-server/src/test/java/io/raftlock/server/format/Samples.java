@@ -7,6 +7,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -81,39 +82,50 @@ final class Samples {
             case CLOSE_SESSION -> new Command.CloseSession(SESSION, SECRET);
             case EXPIRE_SESSION -> new Command.ExpireSession(SESSION, 0x2002);
             case ACQUIRE ->
-                    new Command.Acquire(
-                            SESSION, 7, 5, true, new LockRequest(NAME, 3, 60_000, "why"));
+                    Command.of(
+                            new Request.Acquire(
+                                    SESSION, 7, 5, true, new LockRequest(NAME, 3, 60_000, "why")));
             case ACQUIRE_WITH_OPTIONS ->
-                    new Command.Acquire(SESSION, 7, 5, true, lockWithOptions());
+                    Command.of(new Request.Acquire(SESSION, 7, 5, true, lockWithOptions()));
             case DETACH_HOLD ->
-                    new Command.DetachHold(SESSION, 9, 8, NAME, 3, 0x3003, 5_000, 0x5EC2E7);
-            case TAKE_UP -> new Command.TakeUp(SESSION, 9, 8, lockWithOptions(), 0x3003, 0x5EC2E7);
-            case RESIZE_SEMAPHORE -> new Command.ResizeSemaphore(SESSION, 9, 8, NAME, 6);
-            case COUNT_DOWN -> new Command.CountDown(SESSION, 9, 8, NAME, 6, 2);
-            case EXTEND_HOLD -> new Command.ExtendHold(SESSION, 9, 8, NAME, 3, 0x3003, 5_000);
-            case CANCEL_ACQUIRE -> new Command.CancelAcquire(SESSION, 8, 6, 7);
-            case RELEASE -> new Command.Release(SESSION, 9, 8, NAME, 3, 0x3003);
+                    Command.of(
+                            new Request.DetachHold(
+                                    SESSION, 9, 8, NAME, 3, 0x3003, 5_000, 0x5EC2E7));
+            case TAKE_UP ->
+                    Command.of(
+                            new Request.TakeUp(SESSION, 9, 8, lockWithOptions(), 0x3003, 0x5EC2E7));
+            case RESIZE_SEMAPHORE ->
+                    Command.of(new Request.ResizeSemaphore(SESSION, 9, 8, NAME, 6));
+            case COUNT_DOWN -> Command.of(new Request.CountDown(SESSION, 9, 8, NAME, 6, 2));
+            case EXTEND_HOLD ->
+                    Command.of(new Request.ExtendHold(SESSION, 9, 8, NAME, 3, 0x3003, 5_000));
+            case CANCEL_ACQUIRE -> Command.of(new Request.CancelAcquire(SESSION, 8, 6, 7));
+            case RELEASE -> Command.of(new Request.Release(SESSION, 9, 8, NAME, 3, 0x3003));
             case EXPIRE_HOLD -> new Command.ExpireHold(NAME, 0x3003);
             case STAMP -> new Command.Stamp();
             case CHECKPOINT_TTL -> new Command.CheckpointTtl(SESSION, 0x2002, 4_000);
             case RESET_TTL -> new Command.ResetTtl(SESSION);
             case RAISE_FORMAT -> new Command.RaiseFormat(2);
             case SET_MEMBERSHIP -> new Command.SetMembership(MEMBERSHIP);
-            case ACQUIRE_WITH_CACHING -> new Command.Acquire(SESSION, 7, 5, true, CACHED);
-            case RENEW_TOKENS -> new Command.RenewTokens(SESSION, 9, 8, NAME, 3, 0x3003);
+            case ACQUIRE_WITH_CACHING ->
+                    Command.of(new Request.Acquire(SESSION, 7, 5, true, CACHED));
+            case RENEW_TOKENS ->
+                    Command.of(new Request.RenewTokens(SESSION, 9, 8, NAME, 3, 0x3003));
             case FORCE_RELEASE -> new Command.ForceRelease(NAME, 0x3003, 5_000, "hung");
             case SET_QUOTA -> new Command.SetQuota(QUOTA);
             case ACQUIRE_ABOVE_DECLARED ->
-                    new Command.Acquire(
-                            SESSION,
-                            7,
-                            5,
-                            true,
-                            new LockRequest(NAME, 3, 0, "why", LockMode.semaphore(6, 4)));
-            case RESIZE_WITH_LIFETIME -> new Command.ResizeSemaphore(SESSION, 9, 8, NAME, 6, 5_000);
+                    Command.of(
+                            new Request.Acquire(
+                                    SESSION,
+                                    7,
+                                    5,
+                                    true,
+                                    new LockRequest(NAME, 3, 0, "why", LockMode.semaphore(6, 4))));
+            case RESIZE_WITH_LIFETIME ->
+                    Command.of(new Request.ResizeWithLifetime(SESSION, 9, 8, NAME, 6, 5_000));
             case COUNT_DOWN_WITH_LIFETIME ->
-                    new Command.CountDown(SESSION, 9, 8, NAME, 6, 2, 5_000);
-            case DELETE -> new Command.Delete(SESSION, 9, 8, NAME, LockMode.Kind.LATCH);
+                    Command.of(new Request.CountDownWithLifetime(SESSION, 9, 8, NAME, 6, 2, 5_000));
+            case DELETE -> Command.of(new Request.Delete(SESSION, 9, 8, NAME, LockMode.Kind.LATCH));
             case FORCE_DELETE -> new Command.ForceDelete(NAME);
             case FORCE_RELEASE_OF_SESSION ->
                     new Command.ForceRelease(NAME, 0x3003, 5_000, "hung", SESSION);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
@@ -38,7 +39,7 @@ public class AccessPropertyTest {
     /** The model: the prefixes with which each user may acquire locks. */
     private final Map<String, Set<String>> rights = new HashMap<>();
 
-    private final Map<Command.Acquire, String> queued = new LinkedHashMap<>();
+    private final Map<Request.Acquire, String> queued = new LinkedHashMap<>();
     private long secrets;
     private long owners;
 
@@ -128,7 +129,7 @@ public class AccessPropertyTest {
     private void acquire(String lock) {
         sessions.forEach(
                 (session, name) -> {
-                    Command.Acquire acquire = session.acquire(lock, ++owners);
+                    Request.Acquire acquire = session.acquire(lock, ++owners);
                     queued.put(acquire, name);
                     assertThat(log.apply(acquire).equals(DENIED))
                             .as("%s acquires %s with %s", name, lock, rights.get(name))

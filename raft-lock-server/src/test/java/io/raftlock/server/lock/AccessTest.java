@@ -6,6 +6,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
@@ -95,15 +96,15 @@ class AccessTest {
         add("billing");
         grant("billing", Right.Action.ACQUIRE, "");
         TestSession billing = open("billing");
-        Command.Acquire held = billing.acquire("k");
+        Request.Acquire held = billing.acquire("k");
         log.apply(held);
         assertThat(
                         log.applyEntry(
                                 new Command.ChangeUser(
                                         new UserChange.Revoke(
                                                 "billing", new Right(Right.Action.ACQUIRE, ""))),
-                                billing.acquire("l"),
-                                billing.release("k", log.token(held))))
+                                Command.of(billing.acquire("l")),
+                                Command.of(billing.release("k", log.token(held)))))
                 .containsExactly(DONE, DENIED, new Outcome.Released());
     }
 
@@ -114,10 +115,10 @@ class AccessTest {
         grant("billing", Right.Action.ACQUIRE, "");
         TestSession ops = open("ops");
         TestSession billing = open("billing");
-        Command.Acquire held = billing.acquire("mine");
-        Command.Acquire blocks = ops.acquire("k");
-        Command.Acquire waits = billing.acquire("k");
-        Command.Acquire next = ops.acquire("k", 2);
+        Request.Acquire held = billing.acquire("mine");
+        Request.Acquire blocks = ops.acquire("k");
+        Request.Acquire waits = billing.acquire("k");
+        Request.Acquire next = ops.acquire("k", 2);
         log.applyEntry(held, blocks, waits, next);
         revoke("billing", Right.Action.ACQUIRE, "");
         assertThat(log.holds(held)).isTrue();
@@ -136,7 +137,7 @@ class AccessTest {
         TestSession ops = open("ops");
         TestSession billing = open("billing");
         log.apply(billing.acquire("k"));
-        Command.Acquire next = ops.acquire("k");
+        Request.Acquire next = ops.acquire("k");
         log.apply(next);
         Command late = opening(idOf("billing"));
 
@@ -158,9 +159,9 @@ class AccessTest {
         add("ops");
         add("billing");
         grant("billing", Right.Action.ACQUIRE, "");
-        Command.Acquire held = open("billing").acquire("k");
-        Command.Acquire waits = open("billing").acquire("k");
-        Command.Acquire next = open("ops").acquire("k");
+        Request.Acquire held = open("billing").acquire("k");
+        Request.Acquire waits = open("billing").acquire("k");
+        Request.Acquire next = open("ops").acquire("k");
         log.applyEntry(held, waits, next);
         change(new UserChange.Remove("billing"));
         assertThat(log.holds(next)).isTrue();

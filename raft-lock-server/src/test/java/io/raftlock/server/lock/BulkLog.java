@@ -5,6 +5,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.DamagedSnapshotException;
@@ -37,8 +38,8 @@ final class BulkLog {
     private long secrets;
 
     /** Makes a request that has this number, and acknowledges the answers up to the other. */
-    interface Request {
-        Command numbered(SessionId session, long number, long answeredUpTo);
+    interface Numbering {
+        Request.Numbered numbered(SessionId session, long number, long answeredUpTo);
     }
 
     BulkLog(int format, Capacity capacity) {
@@ -174,34 +175,34 @@ final class BulkLog {
     }
 
     /** Returns the session's next request, which acknowledges all before it. */
-    Command next(SessionId session, Request request) {
+    Command next(SessionId session, Numbering request) {
         long number = lastNumbers.merge(session, 1L, Long::sum);
-        return request.numbered(session, number, number - 1);
+        return Command.of(request.numbered(session, number, number - 1));
     }
 
     Command acquire(SessionId session, LockRequest lock) {
         return next(
-                session, (id, number, upTo) -> new Command.Acquire(id, number, upTo, true, lock));
+                session, (id, number, upTo) -> new Request.Acquire(id, number, upTo, true, lock));
     }
 
     Command cancel(SessionId session, long acquire) {
         return next(
                 session,
-                (id, number, upTo) -> new Command.CancelAcquire(id, number, upTo, acquire));
+                (id, number, upTo) -> new Request.CancelAcquire(id, number, upTo, acquire));
     }
 
     Command release(SessionId session, LockRequest lock, long token) {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Command.Release(id, number, upTo, lock.name(), lock.owner(), token));
+                        new Request.Release(id, number, upTo, lock.name(), lock.owner(), token));
     }
 
     Command detach(SessionId session, LockRequest lock, long token) {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Command.DetachHold(
+                        new Request.DetachHold(
                                 id,
                                 number,
                                 upTo,
@@ -215,14 +216,14 @@ final class BulkLog {
     Command takeUp(SessionId session, LockRequest lock, long token) {
         return next(
                 session,
-                (id, number, upTo) -> new Command.TakeUp(id, number, upTo, lock, token, SECRET));
+                (id, number, upTo) -> new Request.TakeUp(id, number, upTo, lock, token, SECRET));
     }
 
     Command resize(SessionId session, String name, int permits, long lifetimeMillis) {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Command.ResizeSemaphore(
+                        new Request.ResizeWithLifetime(
                                 id, number, upTo, new LockName(name), permits, lifetimeMillis));
     }
 
@@ -230,7 +231,7 @@ final class BulkLog {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Command.CountDown(
+                        new Request.CountDownWithLifetime(
                                 id, number, upTo, new LockName(name), count, 1, lifetimeMillis));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 
@@ -32,8 +33,13 @@ class CachedHoldTest {
 
     @Test
     void onlyTheHoldThatStandsAtTheEndOfTheEntryHasSpareTokens() {
-        Command.Acquire first = a.cache("x");
-        log.applyEntry(first, a.cancel(first), b.acquire("x"), a.cache("y"), a.close());
+        Request.Acquire first = a.cache("x");
+        log.applyEntry(
+                Command.of(first),
+                Command.of(a.cancel(first)),
+                Command.of(b.acquire("x")),
+                Command.of(a.cache("y")),
+                a.close());
         assertThat(log.hold("x").spare()).isEqualTo(SpareTokens.NONE);
         assertThat(log.machine().cachedCount()).isZero();
     }
@@ -65,7 +71,7 @@ class CachedHoldTest {
         Grant before = log.hold("x");
         Command[] full = new Command[LogPosition.MAX_BATCH];
         Arrays.fill(full, new Command.Stamp());
-        full[0] = a.renew("x", before.token());
+        full[0] = Command.of(a.renew("x", before.token()));
         log.applyEntry(full);
         assertThat(log.hold("x")).isEqualTo(before);
     }
@@ -105,7 +111,7 @@ class CachedHoldTest {
     @Test
     void theOwnerThatCachedALockCanWaitForIt() {
         log.apply(a.cache("x"));
-        Command.Acquire again = a.cache("x");
+        Request.Acquire again = a.cache("x");
         assertThat(log.machine().wouldQueue(again)).as("may be delayed").isFalse();
         log.apply(again);
         log.apply(a.release("x", log.hold("x").token()));
@@ -129,7 +135,7 @@ class CachedHoldTest {
     @Test
     void aCachedLockInUseClosesACycleWhoeverWaitsLast() {
         log.applyEntry(a.cache("x"), b.acquire("y"));
-        Command.Acquire user = block(a, "y", 7, 1L);
+        Request.Acquire user = block(a, "y", 7, 1L);
         log.apply(user);
         log.restart();
         assertThat(log.refusal(block(b, "x", 1))).isEqualTo(ErrorCode.DEADLOCK);
@@ -143,14 +149,14 @@ class CachedHoldTest {
         log.applyEntry(
                 new Command.ChangeUser(new UserChange.Add("anyone", "")),
                 new Command.ChangeUser(new UserChange.Add("ops", "")),
-                a.cache("x"));
+                Command.of(a.cache("x")));
         log.apply(
                 new Command.ChangeUser(
                         new UserChange.Revoke("anyone", new Right(Right.Action.ACQUIRE, ""))));
         assertThat(log.notices()).singleElement().isInstanceOf(Notice.HoldRecalled.class);
     }
 
-    private static Command.Acquire block(
+    private static Request.Acquire block(
             TestSession session, String name, long owner, Long... inUse) {
         return session.acquire(
                 true,

@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +24,9 @@ class CancelTest {
 
     @Test
     void aWaiterLeavesTheQueueAndTheOthersKeepTheirOrder() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire waiter = b.acquire("k");
-        Command.Acquire next = c.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire waiter = b.acquire("k");
+        Request.Acquire next = c.acquire("k");
         log.applyEntry(holder, waiter, next);
         assertThat(log.apply(b.cancel(waiter))).isEqualTo(CANCELLED);
         assertThat(log.isGone(waiter)).isTrue();
@@ -37,8 +38,8 @@ class CancelTest {
 
     @Test
     void aHolderGivesTheLockToTheNextInTheSameEntry() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire next = b.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire next = b.acquire("k");
         log.applyEntry(holder, next);
         assertThat(log.apply(a.cancel(holder))).isEqualTo(CANCELLED);
         assertThat(log.isGone(holder)).isTrue();
@@ -49,7 +50,7 @@ class CancelTest {
 
     @Test
     void aCancelThatComesBeforeItsAcquireWins() {
-        Command.Acquire late = a.acquire("k");
+        Request.Acquire late = a.acquire("k");
         assertThat(log.apply(a.cancel(late))).isEqualTo(CANCELLED);
         log.restart();
         assertThat(log.apply(late)).isEqualTo(REFUSED);
@@ -59,10 +60,10 @@ class CancelTest {
 
     @Test
     void aCancelAfterTheReleaseChangesNothing() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         Outcome granted = log.apply(acquire);
         log.apply(a.release("k", log.token(acquire)));
-        Command.Acquire next = b.acquire("k");
+        Request.Acquire next = b.acquire("k");
         log.apply(next);
         assertThat(log.apply(a.cancel(acquire))).isEqualTo(CANCELLED);
         assertThat(log.holds(next)).isTrue();
@@ -71,7 +72,7 @@ class CancelTest {
 
     @Test
     void aCancelOfAnAcknowledgedAcquireStillEndsIt() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
         a.acknowledge();
         assertThat(log.apply(a.cancel(holder))).isEqualTo(CANCELLED);
@@ -81,7 +82,7 @@ class CancelTest {
 
     @Test
     void aCancelOfAnAcquireThatEndedLongAgoKeepsNoAnswerForIt() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         log.apply(acquire);
         log.apply(a.release("k", log.token(acquire)));
         a.acknowledge();
@@ -91,7 +92,7 @@ class CancelTest {
 
     @Test
     void aCancelDoesNotReachIntoOtherSessions() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
         assertThat(log.apply(b.cancel(holder))).isEqualTo(CANCELLED);
         assertThat(log.holds(holder)).isTrue();
@@ -99,13 +100,13 @@ class CancelTest {
 
     @Test
     void aCancelOfItsOwnNumberOrOfARequestOfAnotherKindIsHarmless() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
-        Command.Release release = a.release("k", log.token(holder));
+        Request.Release release = a.release("k", log.token(holder));
         log.apply(release);
         assertThat(log.apply(a.cancel(release.number()))).isEqualTo(CANCELLED);
         assertThat(log.apply(release)).isEqualTo(new Outcome.Released());
-        Command.CancelAcquire itself = new Command.CancelAcquire(a.id(), 50, 0, 50);
+        Request.CancelAcquire itself = new Request.CancelAcquire(a.id(), 50, 0, 50);
         assertThat(log.applyEntry(itself, itself)).containsOnly(CANCELLED);
         assertThat(log.apply(a.cancel(-3))).isEqualTo(CANCELLED);
     }
@@ -113,7 +114,7 @@ class CancelTest {
     @Test
     void aCancelledOwnerCanAskAnew() {
         log.apply(a.acquire("k"));
-        Command.Acquire first = b.acquire("k");
+        Request.Acquire first = b.acquire("k");
         log.applyEntry(first, b.cancel(first));
         assertThat(log.apply(b.acquire("k"))).isEqualTo(new Outcome.Queued(1));
     }
@@ -123,14 +124,14 @@ class CancelTest {
     @ValueSource(strings = {"wrc", "wcr", "cwr", "crw", "rwc", "rcw"})
     void inEveryOrderOfWaitReleaseAndCancelTheLockIsNotLeftWithNobody(String order) {
         for (boolean batched : new boolean[] {false, true}) {
-            Command.Acquire holder = a.acquire("k");
+            Request.Acquire holder = a.acquire("k");
             log.apply(holder);
-            Command.Acquire wait = b.acquire("k");
-            Command.CancelAcquire cancel = b.cancel(wait);
-            Command.Release release = a.release("k", log.token(holder));
+            Request.Acquire wait = b.acquire("k");
+            Request.CancelAcquire cancel = b.cancel(wait);
+            Request.Release release = a.release("k", log.token(holder));
             List<Command> commands = new ArrayList<>();
             for (char each : order.toCharArray()) {
-                commands.add(each == 'w' ? wait : each == 'c' ? cancel : release);
+                commands.add(Command.of(each == 'w' ? wait : each == 'c' ? cancel : release));
             }
             if (batched) {
                 log.applyEntry(commands.toArray(Command[]::new));
@@ -138,7 +139,7 @@ class CancelTest {
                 commands.forEach(log::apply);
             }
             assertThat(log.isGone(wait)).isTrue();
-            Command.Acquire last = c.tryAcquire("k");
+            Request.Acquire last = c.tryAcquire("k");
             assertThat(log.apply(last)).isInstanceOf(Outcome.Granted.class);
             log.apply(c.release("k", log.token(last)));
         }

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +50,7 @@ class ChangedRulesTest {
         begin(format);
         log.apply(b.acquire("rw", 1, LockMode.READ));
         log.apply(a.acquire(true, new LockRequest(new LockName("rw"), 1, 100, "", LockMode.READ)));
-        Command.Acquire upgrade = a.acquire("rw", 1, LockMode.WRITE);
+        Request.Acquire upgrade = a.acquire("rw", 1, LockMode.WRITE);
         log.apply(upgrade);
         log.pass(100);
         assertThat(log.waits(upgrade)).isEqualTo(format == OLD);
@@ -62,7 +63,7 @@ class ChangedRulesTest {
     void anOwnerNeverGetsTheReadAndTheWriteLockWithOneToken() {
         begin(NEW);
         log.apply(b.acquire(true, new LockRequest(new LockName("rw"), 1, 100, "", LockMode.WRITE)));
-        Command.Acquire write = a.acquire("rw", 1, LockMode.WRITE);
+        Request.Acquire write = a.acquire("rw", 1, LockMode.WRITE);
         log.apply(write);
         log.advanceMillis(100);
         assertThat(log.refusal(a.acquire("rw", 1, LockMode.READ)))
@@ -76,9 +77,9 @@ class ChangedRulesTest {
         assertThat(log.refusal(a.acquire("s", 1, LockMode.semaphore(4, 3))))
                 .isEqualTo(ErrorCode.TOO_MANY_PERMITS);
         log.apply(a.resize("s", 5));
-        Command.Acquire four = a.acquire("s", 1, LockMode.semaphore(4, 3));
-        Command.Acquire five = b.acquire("s", 1, LockMode.semaphore(5, 3));
-        Command.Acquire one = b.acquire("s", 2, LockMode.semaphore(1, 3));
+        Request.Acquire four = a.acquire("s", 1, LockMode.semaphore(4, 3));
+        Request.Acquire five = b.acquire("s", 1, LockMode.semaphore(5, 3));
+        Request.Acquire one = b.acquire("s", 2, LockMode.semaphore(1, 3));
         log.applyEntry(four, five, one);
         log.apply(a.resize("s", 4));
         assertThat(log.refusalOfWaiter(five)).isEqualTo(ErrorCode.TOO_MANY_PERMITS);
@@ -90,8 +91,8 @@ class ChangedRulesTest {
     void raisingTheFormatClearsWhatTheOldRulesLeft() {
         begin(OLD);
         log.apply(a.resize("s", 2));
-        Command.Acquire three = a.acquire("s", 1, LockMode.semaphore(3, 3));
-        Command.Acquire one = b.acquire("s", 1, LockMode.semaphore(1, 3));
+        Request.Acquire three = a.acquire("s", 1, LockMode.semaphore(3, 3));
+        Request.Acquire one = b.acquire("s", 1, LockMode.semaphore(1, 3));
         log.applyEntry(three, one, a.countDown("read", 2, 0), a.countDown("counted", 2, 1));
         assertThat(log.waits(one)).isTrue();
         log.apply(new Command.RaiseFormat(NEW));
@@ -105,11 +106,11 @@ class ChangedRulesTest {
     @ValueSource(ints = {OLD, NEW})
     void aCancelledTakeUpRestoresTheReservation(int format) {
         begin(format);
-        Command.Acquire first = a.acquire("m");
+        Request.Acquire first = a.acquire("m");
         log.apply(first);
         long token = log.token(first);
         log.apply(a.detach("m", token, 60_000, 7));
-        Command.TakeUp late = b.takeUp("m", token, 7);
+        Request.TakeUp late = b.takeUp("m", token, 7);
         log.apply(late);
         log.restart();
         // The token that nobody got is not issued again, and the reservation has its own.
@@ -167,9 +168,9 @@ class ChangedRulesTest {
     @Test
     void aSharedTokenIsReleasedOnlyWithItsSession() {
         begin(NEW);
-        Command.Acquire writer = a.acquire("rw", 9, LockMode.WRITE);
-        Command.Acquire ofA = a.acquire("rw", 1, LockMode.READ);
-        Command.Acquire ofB = b.acquire("rw", 1, LockMode.READ);
+        Request.Acquire writer = a.acquire("rw", 9, LockMode.WRITE);
+        Request.Acquire ofA = a.acquire("rw", 1, LockMode.READ);
+        Request.Acquire ofB = b.acquire("rw", 1, LockMode.READ);
         log.applyEntry(writer, ofA, ofB, a.cancel(writer));
         long token = log.token(ofA);
         assertThat(log.token(ofB)).isEqualTo(token);
@@ -187,11 +188,11 @@ class ChangedRulesTest {
     void aCrowdIsGrantedOverSeveralEntriesAndDelaysNoOtherLock() {
         log = TestLog.inFormat(NEW, new Capacity(9, 9, 4, 100, 100));
         a = log.open();
-        Command.Acquire writer = a.acquire("rw", 99, LockMode.WRITE);
-        Command.Acquire holder = a.acquire("m", 1);
-        Command.Acquire bystander = a.acquire("m", 2);
+        Request.Acquire writer = a.acquire("rw", 99, LockMode.WRITE);
+        Request.Acquire holder = a.acquire("m", 1);
+        Request.Acquire bystander = a.acquire("m", 2);
         log.applyEntry(writer, holder, bystander);
-        List<Command.Acquire> readers =
+        List<Request.Acquire> readers =
                 IntStream.range(0, 10)
                         .mapToObj(owner -> a.acquire("rw", owner, LockMode.READ))
                         .toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -89,7 +90,7 @@ class DeadlockInCrowdTest {
         lock(1, permit, "s");
         lock(2, permit, "s");
         lock(3, LockMode.MUTEX, "m");
-        Command.Acquire wait = threads.acquireUntimed(1, LockMode.MUTEX, "m");
+        Request.Acquire wait = threads.acquireUntimed(1, LockMode.MUTEX, "m");
         log.apply(wait);
         assertThat(lock(3, permit, "s")).isInstanceOf(Outcome.Queued.class);
         log.apply(crowd.resize("s", 1));

@@ -8,6 +8,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -75,7 +76,7 @@ class DeadlockTest {
                         "",
                         mode,
                         AcquireTerms.of(0, others, isUntimed));
-        Command acquire = new Command.Acquire(session, number, number - 1, true, lock);
+        Command acquire = Command.of(new Request.Acquire(session, number, number - 1, true, lock));
         return on.apply(index, new Entry(0, List.of(acquire))).outcomes().get(0);
     }
 
@@ -237,8 +238,14 @@ class DeadlockTest {
                 request++;
                 LockRequest lock = hold.claim().lock();
                 Command release =
-                        new Command.Release(
-                                session, request, 0, lock.name(), lock.owner(), hold.token());
+                        Command.of(
+                                new Request.Release(
+                                        session,
+                                        request,
+                                        0,
+                                        lock.name(),
+                                        lock.owner(),
+                                        hold.token()));
                 state.apply(at, new Entry(0, List.of(release)));
             }
         }

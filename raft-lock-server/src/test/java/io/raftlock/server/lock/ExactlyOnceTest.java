@@ -6,6 +6,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class ExactlyOnceTest {
 
     @Test
     void aRetriedAcquireGetsTheSameTokenAndOneHold() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         Outcome first = log.apply(acquire);
         assertThat(log.apply(acquire)).isEqualTo(first);
         log.restart();
@@ -35,7 +36,7 @@ class ExactlyOnceTest {
 
     @Test
     void aRequestAndItsCopyInOneEntryTakeEffectOnce() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         var outcomes = log.applyEntry(acquire, acquire);
         assertThat(outcomes.get(1)).isEqualTo(outcomes.get(0));
     }
@@ -43,8 +44,8 @@ class ExactlyOnceTest {
     @Test
     void aWaiterThatAsksAgainKeepsItsOnePlace() {
         log.apply(a.acquire("k"));
-        Command.Acquire first = b.acquire("k");
-        Command.Acquire second = c.acquire("k");
+        Request.Acquire first = b.acquire("k");
+        Request.Acquire second = c.acquire("k");
         log.applyEntry(first, second);
         for (int reconnect = 0; reconnect < 50; reconnect++) {
             assertThat(log.apply(second)).isEqualTo(new Outcome.Queued(2));
@@ -58,8 +59,8 @@ class ExactlyOnceTest {
 
     @Test
     void aWaiterThatAsksAgainAfterItsGrantLearnsOfIt() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire waiter = b.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire waiter = b.acquire("k");
         log.applyEntry(holder, waiter);
         log.apply(a.release("k", log.token(holder)));
         log.restart();
@@ -68,9 +69,9 @@ class ExactlyOnceTest {
 
     @Test
     void aRefusedTryLockStaysRefusedThoughTheLockIsFreeByNow() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
-        Command.Acquire attempt = b.tryAcquire("k");
+        Request.Acquire attempt = b.tryAcquire("k");
         log.apply(attempt);
         log.apply(a.release("k", log.token(holder)));
         assertThat(log.apply(attempt)).isEqualTo(refused(ErrorCode.NOT_AVAILABLE));
@@ -79,10 +80,10 @@ class ExactlyOnceTest {
 
     @Test
     void aRetriedReleaseSaysReleasedAndDoesNotTouchTheNextHolder() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire waiter = b.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire waiter = b.acquire("k");
         log.applyEntry(holder, waiter);
-        Command.Release release = a.release("k", log.token(holder));
+        Request.Release release = a.release("k", log.token(holder));
         for (int attempt = 0; attempt < 4; attempt++) {
             assertThat(log.apply(release)).isEqualTo(new Outcome.Released());
             log.restart();
@@ -92,11 +93,11 @@ class ExactlyOnceTest {
 
     @Test
     void aLateCopyOfAReleaseDoesNotEndTheOwnersNextHold() {
-        Command.Acquire first = a.acquire("k");
+        Request.Acquire first = a.acquire("k");
         log.apply(first);
-        Command.Release release = a.release("k", log.token(first));
+        Request.Release release = a.release("k", log.token(first));
         log.apply(release);
-        Command.Acquire again = a.acquire("k");
+        Request.Acquire again = a.acquire("k");
         log.apply(again);
         assertThat(log.apply(release)).isEqualTo(new Outcome.Released());
         assertThat(log.holds(again)).isTrue();
@@ -104,7 +105,7 @@ class ExactlyOnceTest {
 
     @Test
     void aLateCopyOfAnAcquireDoesNotTakeTheLockAgain() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         Outcome granted = log.apply(acquire);
         log.apply(a.release("k", log.token(acquire)));
         assertThat(log.apply(acquire)).isEqualTo(granted);
@@ -113,7 +114,7 @@ class ExactlyOnceTest {
 
     @Test
     void aRefusedReleaseStaysRefused() {
-        Command.Release early = a.release("k", LogPosition.of(5, 0).value());
+        Request.Release early = a.release("k", LogPosition.of(5, 0).value());
         assertThat(log.apply(early)).isEqualTo(refused(ErrorCode.NOT_HOLDER));
         log.apply(a.acquire("k")); // Gets the token that the release guessed.
         assertThat(log.snapshot().locks().get(0).hold().token()).isEqualTo(early.token());
@@ -123,11 +124,11 @@ class ExactlyOnceTest {
 
     @Test
     void aRetriedCancelDoesNotCancelMore() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         log.apply(acquire);
-        Command.CancelAcquire cancel = a.cancel(acquire);
+        Request.CancelAcquire cancel = a.cancel(acquire);
         log.apply(cancel);
-        Command.Acquire again = a.acquire("k");
+        Request.Acquire again = a.acquire("k");
         log.apply(again);
         assertThat(log.apply(cancel)).isEqualTo(new Outcome.Cancelled());
         assertThat(log.holds(again)).isTrue();
@@ -135,9 +136,9 @@ class ExactlyOnceTest {
 
     @Test
     void aLateDuplicateAfterTheAcknowledgementHasNoEffect() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         log.apply(acquire);
-        Command.Release release = a.release("k", log.token(acquire));
+        Request.Release release = a.release("k", log.token(acquire));
         log.apply(release);
         a.acknowledge();
         log.apply(a.acquire("other"));
@@ -150,8 +151,8 @@ class ExactlyOnceTest {
 
     @Test
     void anAcknowledgedWaiterIsStillGranted() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire waiter = b.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire waiter = b.acquire("k");
         log.applyEntry(holder, waiter);
         b.acknowledge();
         log.apply(b.acquire("other"));
@@ -163,14 +164,14 @@ class ExactlyOnceTest {
 
     @Test
     void anOlderAcknowledgementDoesNotTakeBackALaterOne() {
-        Command.Acquire first = a.acquire("k");
+        Request.Acquire first = a.acquire("k");
         log.apply(first);
-        Command.Acquire delayed = a.acquire("j"); // Acknowledges nothing.
-        Command.Acquire second = a.acquire("l");
+        Request.Acquire delayed = a.acquire("j"); // Acknowledges nothing.
+        Request.Acquire second = a.acquire("l");
         log.apply(second);
         a.acknowledge();
         log.apply(
-                new Command.Acquire(
+                new Request.Acquire(
                         a.id(),
                         9,
                         first.number(),
@@ -183,15 +184,15 @@ class ExactlyOnceTest {
     @Test
     void aSessionThatAcknowledgesNothingIsBounded() {
         for (int request = 0; request < ProtocolLimits.MAX_UNANSWERED_REQUESTS - 1; request++) {
-            log.machine().apply(nextIndex(), entry(a.release("k", 1)));
+            log.machine().apply(nextIndex(), entry(Command.of(a.release("k", 1))));
         }
-        Command.Release tooMuch = a.release("k", 1);
+        Request.Release tooMuch = a.release("k", 1);
         assertThat(log.apply(tooMuch)).isEqualTo(refused(ErrorCode.TOO_MANY_REQUESTS));
         assertThat(log.snapshot().sessions().get(0).answers())
                 .hasSizeLessThanOrEqualTo(ProtocolLimits.MAX_UNANSWERED_REQUESTS);
         // Other sessions are not affected, and the refusal is not recorded: a retry may succeed.
         assertThat(log.apply(b.acquire("k"))).isInstanceOf(Outcome.Granted.class);
-        log.apply(new Command.Release(a.id(), 1_000_000, 5_000, new LockName("k"), 1, 1));
+        log.apply(new Request.Release(a.id(), 1_000_000, 5_000, new LockName("k"), 1, 1));
         assertThat(log.apply(tooMuch)).isEqualTo(refused(ErrorCode.NOT_HOLDER));
     }
 
@@ -201,7 +202,9 @@ class ExactlyOnceTest {
                 .forEach(
                         each ->
                                 log.machine()
-                                        .apply(nextIndex(), entry(a.cancel(1_000_000 + each))));
+                                        .apply(
+                                                nextIndex(),
+                                                entry(Command.of(a.cancel(1_000_000 + each)))));
         assertThat(log.snapshot().sessions().get(0).answers())
                 .hasSize(ProtocolLimits.MAX_UNANSWERED_REQUESTS);
     }
@@ -210,9 +213,9 @@ class ExactlyOnceTest {
     void aClientThatAcknowledgesKeepsAFewAnswers() {
         for (int round = 0; round < 20_000; round++) {
             a.acknowledge();
-            Command.Acquire acquire = a.acquire("k");
-            log.machine().apply(nextIndex(), entry(acquire));
-            log.machine().apply(nextIndex(), entry(a.release("k", log.token(acquire))));
+            Request.Acquire acquire = a.acquire("k");
+            log.machine().apply(nextIndex(), entry(Command.of(acquire)));
+            log.machine().apply(nextIndex(), entry(Command.of(a.release("k", log.token(acquire)))));
         }
         assertThat(log.snapshot().sessions().get(0).answers()).hasSize(2);
     }

@@ -9,6 +9,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class ForceReleaseTest {
 
     @Test
     void theHolderHearsFirstAndTheNextGetsTheLockAfterTheGrace() {
-        Command.Acquire next = b.acquire("x");
+        Request.Acquire next = b.acquire("x");
         log.applyEntry(a.acquire("x"), next);
         long token = log.hold("x").token();
         log.apply(force(token, 10_000));
@@ -53,7 +54,7 @@ class ForceReleaseTest {
     void aLateRepetitionLeavesTheNextHolderAlone() {
         log.applyEntry(a.acquire("x"), b.acquire("x"));
         long token = log.hold("x").token();
-        log.applyEntry(force(token, 5), a.release("x", token));
+        log.applyEntry(force(token, 5), Command.of(a.release("x", token)));
         assertThat(log.refusal(force(token, 5))).isEqualTo(ErrorCode.NOT_HOLDER);
         assertThat(log.machine().hasDeadlines()).isFalse();
         assertThat(log.machine().recalls(a.id(), 0)).isEmpty();
@@ -67,30 +68,31 @@ class ForceReleaseTest {
                 force(0, 9_000),
                 force(0, 1_000),
                 force(0, 5_000),
-                a.extend("x", token, 60_000),
-                a.detach("x", token, 60_000, 7));
+                Command.of(a.extend("x", token, 60_000)),
+                Command.of(a.detach("x", token, 60_000, 7)));
         assertThat(log.hold("x").deadlineMillis())
                 .isEqualTo(1_000 + ProtocolLimits.FORCED_STOP_MILLIS);
     }
 
     @Test
     void anEarlierEndStays() {
-        log.applyEntry(a.lease("x", 100), force(0, 9_000));
+        log.applyEntry(Command.of(a.lease("x", 100)), force(0, 9_000));
         assertThat(log.hold("x").deadlineMillis()).isEqualTo(100);
     }
 
     @Test
     void aShortestHoldLeavesNoReservation() {
         log.applyEntry(
-                a.acquire(
-                        true,
-                        new LockRequest(
-                                X,
-                                1,
-                                0,
-                                "",
-                                LockMode.MUTEX,
-                                AcquireTerms.of(60_000, List.of(), false))),
+                Command.of(
+                        a.acquire(
+                                true,
+                                new LockRequest(
+                                        X,
+                                        1,
+                                        0,
+                                        "",
+                                        LockMode.MUTEX,
+                                        AcquireTerms.of(60_000, List.of(), false)))),
                 force(0, 0));
         log.pass(1_000);
         assertThat(log.machine().holdCount()).isZero();
@@ -99,7 +101,7 @@ class ForceReleaseTest {
     @Test
     void aReservationEnds() {
         log.apply(a.acquire("x"));
-        log.applyEntry(a.detach("x", log.hold("x").token(), 60_000, 7), force(0, 0));
+        log.applyEntry(Command.of(a.detach("x", log.hold("x").token(), 60_000, 7)), force(0, 0));
         log.pass(1);
         assertThat(log.machine().holdCount()).isZero();
     }
@@ -107,8 +109,8 @@ class ForceReleaseTest {
     @Test
     void aTokenNamesOneOfSeveralReaders() {
         LockRequest read = new LockRequest(X, 1, 0, "", LockMode.READ);
-        Command.Acquire first = a.acquire(true, read);
-        Command.Acquire second = b.acquire(true, read);
+        Request.Acquire first = a.acquire(true, read);
+        Request.Acquire second = b.acquire(true, read);
         log.applyEntry(first, second);
         log.apply(force(log.token(second), 0));
         log.pass(1_000);
@@ -118,7 +120,7 @@ class ForceReleaseTest {
 
     @Test
     void aCachedLockWaitsForItsClient() {
-        Command.Acquire cached = a.cache("x");
+        Request.Acquire cached = a.cache("x");
         log.apply(cached);
         log.apply(b.acquire("x"));
         assertThat(log.apply(force(log.hold("x").lastToken(), 0))).isEqualTo(new Outcome.Done());
@@ -149,7 +151,7 @@ class ForceReleaseTest {
     @Test
     void aSessionRemembersABoundedNumberOfEnds() {
         for (int round = 0; round <= SessionRecalls.MAX_TOLD; round++) {
-            log.applyEntry(a.acquire("x"), force(0, 0));
+            log.applyEntry(Command.of(a.acquire("x")), force(0, 0));
             log.pass(1_000);
         }
         assertThat(log.machine().recalls(a.id(), 0))
@@ -159,8 +161,8 @@ class ForceReleaseTest {
 
     @Test
     void anAcquireThatIsRepeatedAfterTheEndIsNotGranted() {
-        Command.Acquire first = a.acquire("x");
-        log.applyEntry(first, b.acquire("x"), force(0, 0));
+        Request.Acquire first = a.acquire("x");
+        log.applyEntry(Command.of(first), Command.of(b.acquire("x")), force(0, 0));
         log.pass(1_000);
         assertThat(log.refusal(first)).isEqualTo(ErrorCode.CANCELLED);
     }
@@ -169,7 +171,7 @@ class ForceReleaseTest {
     void aDetachedHoldCannotBeTakenUpInItsGrace() {
         log.apply(a.acquire("x"));
         long token = log.hold("x").token();
-        log.applyEntry(a.detach("x", token, 60_000, 7), force(0, 30_000));
+        log.applyEntry(Command.of(a.detach("x", token, 60_000, 7)), force(0, 30_000));
         assertThat(log.refusal(b.takeUp("x", token, 7))).isEqualTo(ErrorCode.NOT_HOLDER);
     }
 }

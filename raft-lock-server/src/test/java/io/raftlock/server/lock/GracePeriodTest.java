@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -53,7 +54,7 @@ class GracePeriodTest {
     void sessionsAndTokensAreAboveAllOfTheClusterBefore() {
         log.advanceMillis(GRACE_MILLIS);
         TestSession session = log.open();
-        Command.Acquire acquire = session.acquire("a");
+        Request.Acquire acquire = session.acquire("a");
         log.apply(acquire);
         assertThat(session.id().value()).isGreaterThan(EPOCH_BASE);
         assertThat(log.token(acquire)).isGreaterThan(session.id().value());
@@ -63,7 +64,7 @@ class GracePeriodTest {
     @Test
     void aSessionOfTheClusterBeforeHasEnded() {
         SessionId before = new SessionId(LogPosition.of(3, 0).value());
-        Command.Acquire acquire = new TestSession(before, new SessionSecret(1, 1)).acquire("a");
+        Request.Acquire acquire = new TestSession(before, new SessionSecret(1, 1)).acquire("a");
         assertThat(log.apply(acquire)).isEqualTo(new Outcome.Refused(ErrorCode.SESSION_EXPIRED));
     }
 

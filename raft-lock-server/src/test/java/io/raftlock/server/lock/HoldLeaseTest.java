@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +21,8 @@ class HoldLeaseTest {
         log.applyStamped(5_000, new Command.Stamp());
         log.applyStamped(3_000, new Command.Stamp());
         assertThat(log.machine().clockMillis()).isEqualTo(5_000);
-        Command.Acquire lease = a.lease("k", 100);
-        assertThat(log.applyStamped(1_000, lease))
+        Request.Acquire lease = a.lease("k", 100);
+        assertThat(log.applyStamped(1_000, Command.of(lease)))
                 .containsExactly(new Outcome.Granted(log.token(lease), 5_100));
         log.restart();
         assertThat(log.machine().clockMillis()).isEqualTo(5_000);
@@ -31,8 +32,8 @@ class HoldLeaseTest {
 
     @Test
     void aHoldEndsAtItsDeadlineAndNotBefore() {
-        Command.Acquire lease = a.lease("k", 1_000);
-        Command.Acquire next = b.acquire("k");
+        Request.Acquire lease = a.lease("k", 1_000);
+        Request.Acquire next = b.acquire("k");
         log.applyEntry(lease, next);
         Command expire = new Command.ExpireHold(K, log.token(lease));
 
@@ -54,12 +55,12 @@ class HoldLeaseTest {
 
     @Test
     void aLateExpiryWithAStaleTokenDoesNotEndTheNextHold() {
-        Command.Acquire lease = a.lease("k", 1_000);
+        Request.Acquire lease = a.lease("k", 1_000);
         log.apply(lease);
         Command stale = new Command.ExpireHold(K, log.token(lease));
         log.apply(a.release("k", log.token(lease)));
         assertThat(log.apply(stale)).isEqualTo(new Outcome.Overtaken());
-        Command.Acquire again = a.lease("k", 1_000);
+        Request.Acquire again = a.lease("k", 1_000);
         log.apply(again);
         log.advanceMillis(5_000);
         assertThat(log.apply(stale)).isEqualTo(new Outcome.Overtaken());
@@ -68,7 +69,7 @@ class HoldLeaseTest {
 
     @Test
     void aHoldWithoutADeadlineDoesNotExpire() {
-        Command.Acquire forEver = a.acquire("k");
+        Request.Acquire forEver = a.acquire("k");
         log.apply(forEver);
         assertThat(log.machine().hasDeadlines()).isFalse();
         log.advanceMillis(Long.MAX_VALUE / 2);
@@ -79,8 +80,8 @@ class HoldLeaseTest {
 
     @Test
     void aWaitersLeaseRunsFromItsGrant() {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire waiter = b.lease("k", 1_000);
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire waiter = b.lease("k", 1_000);
         log.applyEntry(holder, waiter);
         log.advanceMillis(7_000);
         log.apply(a.release("k", log.token(holder)));
@@ -110,7 +111,7 @@ class HoldLeaseTest {
 
     @Test
     void anExpiredHoldIsReleasedByNobody() {
-        Command.Acquire lease = a.lease("k", 1_000);
+        Request.Acquire lease = a.lease("k", 1_000);
         log.apply(lease);
         long token = log.token(lease);
         log.advanceMillis(1_000);
@@ -121,7 +122,7 @@ class HoldLeaseTest {
 
     @Test
     void theEndOfALeaseDoesNotCountAsASignOfLife() {
-        Command.Acquire lease = a.lease("k", 1_000);
+        Request.Acquire lease = a.lease("k", 1_000);
         log.apply(lease);
         long before = log.machine().lastCommand(a.id()).orElseThrow();
         log.advanceMillis(1_000);

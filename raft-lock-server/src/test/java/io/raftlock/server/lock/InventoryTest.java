@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockSummary;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionSummary;
 
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class InventoryTest {
                 b.acquire("kept"));
         Iterator<Runnable> afterEachRead =
                 List.<Runnable>of(
-                                () -> log.applyEntry(a.close(), b.acquire("anew")),
+                                () -> log.applyEntry(a.close(), Command.of(b.acquire("anew"))),
                                 () -> log.apply(b.acquire("kept", 2)))
                         .iterator();
         List<LockSummary> listed = new ArrayList<>();
@@ -85,7 +86,7 @@ class InventoryTest {
 
     @Test
     void theLongestQueueIsKnownAndComesFirst() {
-        Command.Acquire last = b.acquire("y", 2);
+        Request.Acquire last = b.acquire("y", 2);
         log.applyEntry(
                 a.acquire("x"),
                 a.acquire("y"),

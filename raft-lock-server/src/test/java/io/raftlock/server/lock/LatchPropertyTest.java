@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -21,7 +22,7 @@ class LatchPropertyTest {
 
     private final TestLog log = new TestLog();
     private final List<TestSession> sessions = new ArrayList<>();
-    private final List<Command.Acquire> awaiting = new ArrayList<>();
+    private final List<Request.Acquire> awaiting = new ArrayList<>();
 
     /** The whole model: what remains of the count. */
     private int remaining = COUNT;
@@ -42,7 +43,7 @@ class LatchPropertyTest {
                 log.restart();
             }
             int left = remaining;
-            for (Command.Acquire each : awaiting) {
+            for (Request.Acquire each : awaiting) {
                 assertThat(log.holds(each))
                         .as("step %d, %d left, %d", step, left, each.lock().owner())
                         .isEqualTo(left == 0);
@@ -68,7 +69,7 @@ class LatchPropertyTest {
             default -> {
                 int by = chance.nextInt(3);
                 remaining = Math.max(0, remaining - by);
-                Command down = session.countDown("l", COUNT, by);
+                Command down = Command.of(session.countDown("l", COUNT, by));
                 assertThat(log.apply(down)).isEqualTo(new Outcome.Counted(remaining));
                 assertThat(log.apply(down)).as("a retry").isEqualTo(new Outcome.Counted(remaining));
             }

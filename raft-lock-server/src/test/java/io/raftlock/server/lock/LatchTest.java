@@ -6,6 +6,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,17 +27,17 @@ class LatchTest {
         b = log.open();
     }
 
-    private Command.Acquire await(TestSession session, int count) {
+    private Request.Acquire await(TestSession session, int count) {
         owner++;
         return session.acquire(true, new LockRequest(L, owner, 0, "", LockMode.latch(count)));
     }
 
     @Test
     void allWhoWaitGoOnWhenItOpensAndWhoeverComesLaterToo() {
-        Command.Acquire first = await(a, 3);
-        Command.Acquire second = await(b, 3);
+        Request.Acquire first = await(a, 3);
+        Request.Acquire second = await(b, 3);
         log.applyEntry(first, second);
-        Command.CountDown twice = a.countDown("l", 3, 2);
+        Request.CountDown twice = a.countDown("l", 3, 2);
         assertThat(log.apply(twice)).isEqualTo(new Outcome.Counted(1));
         assertThat(log.apply(twice)).as("a retry").isEqualTo(new Outcome.Counted(1));
         log.restart();
@@ -47,7 +48,7 @@ class LatchTest {
         log.applyEntry(a.close(), b.close());
         log.restart();
         assertThat(log.snapshot().locks()).isEmpty();
-        Command.Acquire late = await(log.open(), 3);
+        Request.Acquire late = await(log.open(), 3);
         assertThat(log.apply(late)).isInstanceOf(Outcome.Granted.class);
     }
 

@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import static io.raftlock.server.lock.BulkLog.mutex;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 /** What the leader reads between entries, for its timers, its answers and its lists. */
@@ -14,14 +15,14 @@ final class LeaderReads {
     /** Measures the reads, with a lock in use and a session that are part of the crowd. */
     static void measure(WorkMeter meter, LockName name, SessionId session) {
         long now = meter.log().clockMillis();
-        Command.Acquire acquire =
-                new Command.Acquire(session, Long.MAX_VALUE, 0, true, mutex(name.value(), -1));
+        Request.Acquire acquire =
+                new Request.Acquire(session, Long.MAX_VALUE, 0, true, mutex(name.value(), -1));
         meter.read("overdueHolds", state -> state.overdueHolds(now, PAGE));
         meter.read("hasDeferredWork", state -> state.hasDeferredWork(now));
         meter.read("hasDeadlines", LockStateMachine::hasDeadlines);
         meter.read("longestQueue", LockStateMachine::longestQueue);
         meter.read("footprintBytes", LockStateMachine::footprintBytes);
-        meter.read("addsState", state -> state.addsState(acquire));
+        meter.read("addsState", state -> state.addsState(Command.of(acquire)));
         meter.read("wouldQueue", state -> state.wouldQueue(acquire));
         meter.read("cachedHolds", state -> state.cachedHolds(acquire));
         meter.read("claimState", state -> state.claimState(session, 600));

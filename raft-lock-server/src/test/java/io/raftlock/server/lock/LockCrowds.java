@@ -20,6 +20,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 import java.util.List;
@@ -72,7 +73,7 @@ final class LockCrowds {
                 log.next(
                         crowd,
                         (id, number, upTo) ->
-                                new Command.RenewTokens(id, number, upTo, A, 1, token)));
+                                new Request.RenewTokens(id, number, upTo, A, 1, token)));
         SessionId other = log.acquireAll(meter.size(), at -> mutex("m" + at, at));
         meter.applyNotifying("recall", QUEUED, 1, log.acquire(other, mutex("a", 1)));
         meter.applyNotifying("give back", RELEASED, 1, log.release(crowd, mutex("a", 1), token));
@@ -106,7 +107,7 @@ final class LockCrowds {
                 log.next(
                         other,
                         (id, number, upTo) ->
-                                new Command.Acquire(id, number, upTo, false, mutex("a", 2))));
+                                new Request.Acquire(id, number, upTo, false, mutex("a", 2))));
         meter.apply("cancel the first", CANCELLED, log.cancel(crowd, 1));
         meter.apply("cancel in the middle", CANCELLED, log.cancel(crowd, meter.size() / 2));
         meter.grant("detach", log.detach(holder, mutex("a", 1), token));
@@ -317,7 +318,7 @@ final class LockCrowds {
         return log.next(
                 session,
                 (id, number, upTo) ->
-                        new Command.ExtendHold(
+                        new Request.ExtendHold(
                                 id, number, upTo, lock.name(), lock.owner(), token, LEASE_MILLIS));
     }
 }

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.DamagedSnapshotException;
@@ -198,35 +199,39 @@ class LockKindsPropertyTest {
             int what = chance.nextInt(10);
             if (what == 0) {
                 // Perhaps of an acquire that is under way, or of none.
-                return new Command.CancelAcquire(session, number, 0, number - chance.nextInt(20));
+                return Command.of(
+                        new Request.CancelAcquire(session, number, 0, number - chance.nextInt(20)));
             }
             if (what < 5 || own.isEmpty()) {
                 long maxHoldMillis = chance.nextInt(3) * 100L;
-                return new Command.Acquire(
-                        session,
-                        number,
-                        0,
-                        chance.nextInt(4) > 0,
-                        new LockRequest(
-                                name,
-                                chance.nextInt(OWNERS),
-                                maxHoldMillis,
-                                "",
-                                mode.apply(chance)));
+                return Command.of(
+                        new Request.Acquire(
+                                session,
+                                number,
+                                0,
+                                chance.nextInt(4) > 0,
+                                new LockRequest(
+                                        name,
+                                        chance.nextInt(OWNERS),
+                                        maxHoldMillis,
+                                        "",
+                                        mode.apply(chance))));
             }
             Grant hold = own.get(chance.nextInt(own.size()));
             LockRequest lock = hold.claim().lock();
             return what == 5
-                    ? new Command.ExtendHold(
-                            session,
-                            number,
-                            0,
-                            lock.name(),
-                            lock.owner(),
-                            hold.token(),
-                            1 + chance.nextInt(300))
-                    : new Command.Release(
-                            session, number, 0, lock.name(), lock.owner(), hold.token());
+                    ? Command.of(
+                            new Request.ExtendHold(
+                                    session,
+                                    number,
+                                    0,
+                                    lock.name(),
+                                    lock.owner(),
+                                    hold.token(),
+                                    1 + chance.nextInt(300)))
+                    : Command.of(
+                            new Request.Release(
+                                    session, number, 0, lock.name(), lock.owner(), hold.token()));
         }
 
         /** Lets a command arrive, not always the oldest one. It may arrive again later. */
@@ -238,7 +243,7 @@ class LockKindsPropertyTest {
                 assertThat(outcome.kind()).isEqualTo(expire(expire));
                 return;
             }
-            Command.Numbered request = (Command.Numbered) command;
+            Request.Numbered request = command.request();
             if (!clients.contains(request.session())) {
                 assertThat(outcome).isEqualTo(new Outcome.Refused(ErrorCode.SESSION_EXPIRED));
                 return;
@@ -256,15 +261,15 @@ class LockKindsPropertyTest {
         // -- the models
 
         /** Does in the model what a request does that arrives for the first time. */
-        private Outcome.Kind arrive(Command.Numbered request) {
-            if (request instanceof Command.Acquire acquire) {
+        private Outcome.Kind arrive(Request.Numbered request) {
+            if (request instanceof Request.Acquire acquire) {
                 return acquire(acquire);
             }
-            if (request instanceof Command.CancelAcquire cancel) {
+            if (request instanceof Request.CancelAcquire cancel) {
                 cancel(new RequestId(cancel.session(), cancel.acquireNumber()));
                 return Outcome.Kind.CANCELLED;
             }
-            if (request instanceof Command.ExtendHold extend) {
+            if (request instanceof Request.ExtendHold extend) {
                 LockLine model = models.get(extend.name());
                 Owner owner = new Owner(extend.session(), extend.owner());
                 Optional<Claim> hold =
@@ -273,7 +278,7 @@ class LockKindsPropertyTest {
                         claim -> model.holds().put(claim, clockMillis + extend.holdMillis()));
                 return hold.isPresent() ? Outcome.Kind.GRANTED : Outcome.Kind.REFUSED;
             }
-            Command.Release release = (Command.Release) request;
+            Request.Release release = (Request.Release) request;
             LockLine model = models.get(release.name());
             Owner owner = new Owner(release.session(), release.owner());
             Optional<Claim> hold = held(model, owner, release.token());
@@ -281,7 +286,7 @@ class LockKindsPropertyTest {
             return hold.isPresent() ? Outcome.Kind.RELEASED : Outcome.Kind.REFUSED;
         }
 
-        private Outcome.Kind acquire(Command.Acquire acquire) {
+        private Outcome.Kind acquire(Request.Acquire acquire) {
             LockLine model = models.get(acquire.lock().name());
             Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
             if (!model.accepts(claim)) {

@@ -6,6 +6,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -28,13 +29,13 @@ public class LockSetPropertyTest {
     /** Who asks first gets each of its locks first; nobody has some locks of a set. */
     private static final class Model {
         /** All that hold or wait, in the order in which they came. */
-        private final List<Command.Acquire> order = new ArrayList<>();
+        private final List<Request.Acquire> order = new ArrayList<>();
 
-        boolean holds(Command.Acquire acquire) {
+        boolean holds(Request.Acquire acquire) {
             return order.contains(acquire) && isFree(acquire, order.indexOf(acquire));
         }
 
-        private boolean isFree(Command.Acquire acquire, int before) {
+        private boolean isFree(Request.Acquire acquire, int before) {
             return order.subList(0, before).stream()
                     .allMatch(
                             earlier ->
@@ -42,7 +43,7 @@ public class LockSetPropertyTest {
                                             earlier.lock().names(), acquire.lock().names()));
         }
 
-        void acquire(Command.Acquire acquire) {
+        void acquire(Request.Acquire acquire) {
             if (acquire.queue() || isFree(acquire, order.size())) {
                 order.add(acquire);
             }
@@ -69,7 +70,7 @@ public class LockSetPropertyTest {
             if (chance.nextInt(20) == 0) {
                 log.restart();
             }
-            for (Command.Acquire acquire : model.order) {
+            for (Request.Acquire acquire : model.order) {
                 assertThat(log.holds(acquire)).as("%s", acquire).isEqualTo(model.holds(acquire));
                 assertThat(log.waits(acquire)).isNotEqualTo(log.holds(acquire));
             }
@@ -88,9 +89,9 @@ public class LockSetPropertyTest {
     private Command command(Random chance) {
         int what = model.order.isEmpty() ? 0 : chance.nextInt(20);
         if (what < 10) {
-            Command.Acquire acquire = acquire(chance);
+            Request.Acquire acquire = acquire(chance);
             model.acquire(acquire);
-            return acquire;
+            return Command.of(acquire);
         }
         if (what == 10) {
             int at = chance.nextInt(sessions.size());
@@ -98,7 +99,7 @@ public class LockSetPropertyTest {
             model.order.removeIf(acquire -> acquire.session().equals(ended.id()));
             return ended.close();
         }
-        Command.Acquire ending = model.order.get(chance.nextInt(model.order.size()));
+        Request.Acquire ending = model.order.get(chance.nextInt(model.order.size()));
         boolean holds = model.holds(ending);
         long token = holds ? log.token(ending) : 0;
         List<LockName> names = ending.lock().names();
@@ -115,11 +116,11 @@ public class LockSetPropertyTest {
                         .findFirst()
                         .orElseThrow();
         return holds && what < 18
-                ? session.release(any, ending.lock().owner(), token)
-                : session.cancel(ending);
+                ? Command.of(session.release(any, ending.lock().owner(), token))
+                : Command.of(session.cancel(ending));
     }
 
-    private Command.Acquire acquire(Random chance) {
+    private Request.Acquire acquire(Random chance) {
         List<LockName> names = new ArrayList<>();
         for (String name : new String[] {"a", "b", "c", "d", "e"}) {
             names.add(new LockName(name));

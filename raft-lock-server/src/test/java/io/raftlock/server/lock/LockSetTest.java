@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class LockSetTest {
         b = log.open();
     }
 
-    private Command.Acquire set(TestSession session, boolean queue, String... names) {
+    private Request.Acquire set(TestSession session, boolean queue, String... names) {
         owner++;
         List<LockName> others = Stream.of(names).skip(1).map(LockName::new).toList();
         return session.acquire(
@@ -42,14 +43,14 @@ class LockSetTest {
                         AcquireTerms.of(0, others, false)));
     }
 
-    private Command.Release release(TestSession session, Command.Acquire acquire) {
+    private Request.Release release(TestSession session, Request.Acquire acquire) {
         LockRequest lock = acquire.lock();
         return session.release(lock.name().value(), lock.owner(), log.token(acquire));
     }
 
     @Test
     void allAreTakenOrNone() {
-        Command.Acquire one = a.acquire("y");
+        Request.Acquire one = a.acquire("y");
         log.apply(one);
         assertThat(log.apply(set(b, false, "x", "y", "z")))
                 .isEqualTo(new Outcome.Refused(ErrorCode.NOT_AVAILABLE));
@@ -61,11 +62,11 @@ class LockSetTest {
 
     @Test
     void aSetThatWaitsIsNotOvertakenOnItsFreeLocks() {
-        Command.Acquire one = a.acquire("y");
+        Request.Acquire one = a.acquire("y");
         log.apply(one);
-        Command.Acquire set = set(b, true, "x", "y");
+        Request.Acquire set = set(b, true, "x", "y");
         log.apply(set);
-        Command.Acquire late = a.acquire("x");
+        Request.Acquire late = a.acquire("x");
         log.applyEntry(late);
         log.restart();
         assertThat(log.waits(late)).isTrue();
@@ -79,23 +80,23 @@ class LockSetTest {
 
     @Test
     void whenASetGivesUpTheOthersGoOn() {
-        Command.Acquire one = a.acquire("y");
-        Command.Acquire set = set(b, true, "x", "y");
-        Command.Acquire late = a.acquire("x");
+        Request.Acquire one = a.acquire("y");
+        Request.Acquire set = set(b, true, "x", "y");
+        Request.Acquire late = a.acquire("x");
         log.applyEntry(one, set, late);
         log.apply(b.cancel(set));
         assertThat(log.holds(late)).isTrue();
-        Command.Acquire alone = set(b, true, "y", "z");
-        log.applyEntry(alone, b.close());
+        Request.Acquire alone = set(b, true, "y", "z");
+        log.applyEntry(Command.of(alone), b.close());
         assertThat(log.machine().waiterCount()).isZero();
         assertThat(log.snapshot().locks()).hasSize(2);
     }
 
     @Test
     void setsInAnyOrderOfNamesDoNotBlockEachOther() {
-        Command.Acquire first = set(a, true, "x", "y");
-        Command.Acquire second = set(b, true, "y", "x");
-        Command.Acquire third = set(a, true, "y", "z");
+        Request.Acquire first = set(a, true, "x", "y");
+        Request.Acquire second = set(b, true, "y", "x");
+        Request.Acquire third = set(a, true, "y", "z");
         log.applyEntry(first, second, third);
         log.apply(release(a, first));
         assertThat(log.holds(second)).isTrue();

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,8 @@ class LockStateMachineTest {
 
     @Test
     void aFreeLockIsGrantedAndATakenOneIsNot() {
-        Command.Acquire first = a.acquire("k");
-        Command.Acquire second = b.acquire("k");
+        Request.Acquire first = a.acquire("k");
+        Request.Acquire second = b.acquire("k");
         assertThat(log.apply(first)).isInstanceOf(Outcome.Granted.class);
         assertThat(log.apply(second)).isEqualTo(new Outcome.Queued(1));
         assertThat(log.holds(first)).isTrue();
@@ -68,8 +69,8 @@ class LockStateMachineTest {
 
     @Test
     void waitersAreServedInTheOrderOfTheLog() {
-        Command.Acquire holder = a.acquire("k");
-        List<Command.Acquire> queue = new ArrayList<>();
+        Request.Acquire holder = a.acquire("k");
+        List<Request.Acquire> queue = new ArrayList<>();
         log.apply(holder);
         for (long owner = 1; owner <= 5; owner++) {
             queue.add(b.acquire("k", owner));
@@ -78,7 +79,7 @@ class LockStateMachineTest {
         queue.forEach(log::apply);
 
         log.apply(a.release("k", log.token(holder)));
-        for (Command.Acquire next : queue) {
+        for (Request.Acquire next : queue) {
             assertThat(log.holds(next)).isTrue();
             TestSession session = next.session().equals(b.id()) ? b : c;
             log.apply(session.release("k", next.lock().owner(), log.token(next)));
@@ -89,9 +90,9 @@ class LockStateMachineTest {
 
     @Test
     void aReleaseTellsTheNextOwnerAndNobodyElse() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
-        Command.Acquire next = b.acquire("k");
+        Request.Acquire next = b.acquire("k");
         log.applyEntry(next, c.acquire("k"));
         log.apply(a.release("k", log.token(holder)));
         assertThat(log.notices())
@@ -101,13 +102,13 @@ class LockStateMachineTest {
 
     @Test
     void theTokenIsThePositionOfTheGrantAndNotOfTheRequest() {
-        Command.Acquire first = a.acquire("k");
-        Command.Acquire second = b.acquire("k");
-        log.applyEntry(new Command.Stamp(), first, second);
+        Request.Acquire first = a.acquire("k");
+        Request.Acquire second = b.acquire("k");
+        log.applyEntry(new Command.Stamp(), Command.of(first), Command.of(second));
         long firstIndex = log.machine().appliedIndex();
         assertThat(log.token(first)).isEqualTo(LogPosition.of(firstIndex, 1).value());
 
-        log.applyEntry(new Command.Stamp(), a.release("k", log.token(first)));
+        log.applyEntry(new Command.Stamp(), Command.of(a.release("k", log.token(first))));
         assertThat(log.token(second)).isEqualTo(LogPosition.of(firstIndex + 1, 1).value());
         assertThat(new LogPosition(log.token(second)).index()).isEqualTo(firstIndex + 1);
     }
@@ -116,7 +117,7 @@ class LockStateMachineTest {
     void tokensOfALockGrowThoughItsNameWasFreeInBetween() {
         long before = 0;
         for (int round = 0; round < 100; round++) {
-            Command.Acquire acquire = a.acquire("k");
+            Request.Acquire acquire = a.acquire("k");
             log.apply(acquire);
             assertThat(log.token(acquire)).isGreaterThan(before);
             before = log.token(acquire);
@@ -130,7 +131,7 @@ class LockStateMachineTest {
         long base = 1L << 40;
         TestLog raised = new TestLog(new LockStateMachine(emptyWithEpochBase(base)));
         TestSession session = raised.open();
-        Command.Acquire acquire = session.acquire("k");
+        Request.Acquire acquire = session.acquire("k");
         raised.apply(acquire);
         assertThat(raised.token(acquire)).isEqualTo(base + LogPosition.of(2, 0).value());
         assertThat(raised.snapshot().epochBase()).isEqualTo(base);
@@ -142,7 +143,7 @@ class LockStateMachineTest {
 
     @Test
     void aStrangerCannotReleaseEvenWithTheRightToken() {
-        Command.Acquire holder = a.acquire("k", 1);
+        Request.Acquire holder = a.acquire("k", 1);
         log.apply(holder);
         long token = log.token(holder);
         assertThat(log.apply(b.release("k", token))).isEqualTo(refused(ErrorCode.NOT_HOLDER));
@@ -152,11 +153,11 @@ class LockStateMachineTest {
 
     @Test
     void anOldTokenDoesNotReleaseALaterHoldOfTheSameOwner() {
-        Command.Acquire first = a.acquire("k");
+        Request.Acquire first = a.acquire("k");
         log.apply(first);
         long old = log.token(first);
         log.apply(a.release("k", old));
-        Command.Acquire again = a.acquire("k");
+        Request.Acquire again = a.acquire("k");
         log.apply(again);
         assertThat(log.apply(a.release("k", old))).isEqualTo(refused(ErrorCode.NOT_HOLDER));
         assertThat(log.holds(again)).isTrue();
@@ -164,7 +165,7 @@ class LockStateMachineTest {
 
     @Test
     void aWaiterOrAnOwnerOfNothingCannotRelease() {
-        Command.Acquire holder = a.acquire("k");
+        Request.Acquire holder = a.acquire("k");
         log.apply(holder);
         log.apply(b.acquire("k"));
         assertThat(log.apply(b.release("k", log.token(holder))))
@@ -175,7 +176,7 @@ class LockStateMachineTest {
     @Test
     void tryLockDoesNotWait() {
         log.apply(a.acquire("k"));
-        Command.Acquire attempt = b.tryAcquire("k");
+        Request.Acquire attempt = b.tryAcquire("k");
         assertThat(log.apply(attempt)).isEqualTo(refused(ErrorCode.NOT_AVAILABLE));
         assertThat(log.isGone(attempt)).isTrue();
         assertThat(log.apply(b.tryAcquire("free"))).isInstanceOf(Outcome.Granted.class);
@@ -197,11 +198,11 @@ class LockStateMachineTest {
         long index = machine.appliedIndex();
         for (int owner = 1; owner <= FairQueue.MAX_WAITERS; owner++) {
             b.acknowledge();
-            machine.apply(++index, new Entry(0, List.of(b.acquire("k", owner))));
+            machine.apply(++index, new Entry(0, List.of(Command.of(b.acquire("k", owner)))));
         }
         assertThat(machine.waiterCount()).isEqualTo(FairQueue.MAX_WAITERS);
-        Command.Acquire tooMuch = c.acquire("k");
-        assertThat(machine.apply(++index, new Entry(0, List.of(tooMuch))).outcomes())
+        Request.Acquire tooMuch = c.acquire("k");
+        assertThat(machine.apply(++index, new Entry(0, List.of(Command.of(tooMuch)))).outcomes())
                 .containsExactly(refused(ErrorCode.QUEUE_FULL));
         assertThat(log.isGone(tooMuch)).isTrue();
         // All of them leave in the one entry that ends their session.
@@ -222,11 +223,12 @@ class LockStateMachineTest {
         assertThat(
                         log.applyEntry(
                                 new Command.Malformed(),
-                                new Command.Acquire(
-                                        never, 1, 0, true, new LockRequest(k, 1, 0, "")),
-                                new Command.Release(never, 1, 0, k, 1, 1),
-                                new Command.CancelAcquire(never, 1, 0, 1),
-                                gone.acquire("k"),
+                                Command.of(
+                                        new Request.Acquire(
+                                                never, 1, 0, true, new LockRequest(k, 1, 0, ""))),
+                                Command.of(new Request.Release(never, 1, 0, k, 1, 1)),
+                                Command.of(new Request.CancelAcquire(never, 1, 0, 1)),
+                                Command.of(gone.acquire("k")),
                                 gone.close(),
                                 new Command.CloseSession(never, a.secret()),
                                 new Command.ExpireSession(never, 1),
@@ -255,13 +257,13 @@ class LockStateMachineTest {
         LockName k = new LockName("k");
         assertThat(
                         log.applyEntry(
-                                new Command.Acquire(
+                                new Request.Acquire(
                                         a.id(), 0, -1, true, new LockRequest(k, 1, 0, "")),
-                                new Command.Acquire(
+                                new Request.Acquire(
                                         a.id(), -5, -9, true, new LockRequest(k, 1, 0, "")),
-                                new Command.Acquire(
+                                new Request.Acquire(
                                         a.id(), 5, 5, true, new LockRequest(k, 1, 0, "")),
-                                new Command.Release(a.id(), 5, 6, k, 1, 1),
+                                new Request.Release(a.id(), 5, 6, k, 1, 1),
                                 a.lease("k", -1),
                                 a.lease("k", Long.MIN_VALUE),
                                 a.lease("k", ProtocolLimits.MAX_HOLD_MILLIS + 1)))
@@ -294,7 +296,7 @@ class LockStateMachineTest {
         Snapshot before = log.snapshot();
         for (int round = 0; round < 1_000; round++) {
             a.acknowledge();
-            Command.Acquire acquire = a.lease("name-" + round, 1_000);
+            Request.Acquire acquire = a.lease("name-" + round, 1_000);
             log.apply(acquire);
             log.apply(a.release("name-" + round, log.token(acquire)));
         }

@@ -28,13 +28,15 @@ class OneHashCodeTest {
         assertThat(name(1).hashCode()).isEqualTo(name(KEYS).hashCode());
         long first = machine.appliedIndex() + 1;
 
-        apply(key -> session.acquire(name(key)), Outcome.Kind.GRANTED);
+        apply(key -> Command.of(session.acquire(name(key))), Outcome.Kind.GRANTED);
         assertThat(machine.holdCount()).isEqualTo(KEYS);
         apply(
                 key ->
-                        session.release(
-                                name(key),
-                                LogPosition.of(first + key / PER_ENTRY, key % PER_ENTRY).value()),
+                        Command.of(
+                                session.release(
+                                        name(key),
+                                        LogPosition.of(first + key / PER_ENTRY, key % PER_ENTRY)
+                                                .value())),
                 Outcome.Kind.RELEASED);
         assertThat(machine.holdCount()).isZero();
     }
@@ -50,11 +52,13 @@ class OneHashCodeTest {
     @Test
     void ownersAreFoundQuickly() {
         assertThat(Long.hashCode(twice(1))).isEqualTo(Long.hashCode(twice(KEYS)));
-        machine.apply(machine.appliedIndex() + 1, new Entry(0, List.of(session.acquire("a", -1))));
+        machine.apply(
+                machine.appliedIndex() + 1,
+                new Entry(0, List.of(Command.of(session.acquire("a", -1)))));
 
-        apply(key -> session.acquire("a", twice(key)), Outcome.Kind.QUEUED);
+        apply(key -> Command.of(session.acquire("a", twice(key))), Outcome.Kind.QUEUED);
         assertThat(machine.waiterCount()).isEqualTo(KEYS);
-        apply(key -> session.cancel(key + 2L), Outcome.Kind.CANCELLED);
+        apply(key -> Command.of(session.cancel(key + 2L)), Outcome.Kind.CANCELLED);
         assertThat(machine.waiterCount()).isZero();
     }
 

@@ -10,6 +10,7 @@ import static io.raftlock.server.lock.BulkLog.set;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 import java.util.List;
@@ -212,11 +213,12 @@ enum Population {
                                 log.applyAll(
                                         count / 2,
                                         at ->
-                                                new Command.CancelAcquire(
-                                                        sessions.get(at % sessions.size()),
-                                                        2L * at + 2,
-                                                        0,
-                                                        2L * at + 1));
+                                                Command.of(
+                                                        new Request.CancelAcquire(
+                                                                sessions.get(at % sessions.size()),
+                                                                2L * at + 2,
+                                                                0,
+                                                                2L * at + 1)));
                             };
                 };
         fill.run();

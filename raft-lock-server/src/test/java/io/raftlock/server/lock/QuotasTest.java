@@ -15,6 +15,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
 
@@ -110,12 +111,12 @@ class QuotasTest {
     void aWaiterCountsUntilItIsGrantedOrGivesUp() {
         Quota ofPrefix = set(PREFIX, "", WAITERS, 2);
         Quota ofClient = set(CLIENT, "test", WAITERS, 5);
-        Command.Acquire last = b.acquire("x", 2);
+        Request.Acquire last = b.acquire("x", 2);
         log.applyEntry(a.acquire("x"), b.acquire("x"), last);
         log.restart();
         assertThat(log.refusal(b.acquire("x", 3))).isEqualTo(ErrorCode.LIMIT_REACHED);
         assertThat(log.machine().quotas().used(ofClient)).isEqualTo(2);
-        log.applyEntry(a.close(), b.cancel(last));
+        log.applyEntry(a.close(), Command.of(b.cancel(last)));
         assertThat(log.machine().quotas().used(ofPrefix)).isZero();
         assertThat(log.machine().quotas().used(ofClient)).isZero();
     }

@@ -6,6 +6,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -30,7 +31,7 @@ public class ReservationPropertyTest {
     /** One lock: who has it, until when it is taken at least, and who waits. */
     private static final class Model {
         private long nowMillis;
-        private final List<Command.Acquire> waiting = new ArrayList<>();
+        private final List<Request.Acquire> waiting = new ArrayList<>();
         private @Nullable LockRequest holder;
         private long minEndMillis;
         private long reservedUntilMillis;
@@ -104,7 +105,7 @@ public class ReservationPropertyTest {
         Grant grant = model.isFree() ? null : grant();
         switch (chance.nextInt(7)) {
             case 0, 1 -> {
-                Command.Acquire acquire = session.acquire(chance.nextBoolean(), lock(chance));
+                Request.Acquire acquire = session.acquire(chance.nextBoolean(), lock(chance));
                 if (model.isFree()) {
                     model.take(acquire.lock());
                 } else if (acquire.queue()) {
@@ -144,7 +145,7 @@ public class ReservationPropertyTest {
             }
             case 5 -> {
                 if (grant != null) {
-                    Command.TakeUp takeUp = session.takeUp(lock(chance), grant.token(), 1);
+                    Request.TakeUp takeUp = session.takeUp(lock(chance), grant.token(), 1);
                     if (model.holder == null && model.secret == 1) {
                         model.take(takeUp.lock());
                     }

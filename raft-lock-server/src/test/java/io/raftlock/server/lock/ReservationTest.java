@@ -7,6 +7,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.backup.FirstState;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +31,7 @@ class ReservationTest {
         b = log.open();
     }
 
-    private Command.Acquire atLeast(TestSession session, long minHoldMillis, long maxHoldMillis) {
+    private Request.Acquire atLeast(TestSession session, long minHoldMillis, long maxHoldMillis) {
         AcquireTerms terms = AcquireTerms.of(minHoldMillis, List.of(), false);
         return session.acquire(
                 false, new LockRequest(K, 1, maxHoldMillis, "job", LockMode.MUTEX, terms));
@@ -50,13 +51,13 @@ class ReservationTest {
 
     @Test
     void aReleasedLockStaysTakenForItsMinimumTime() {
-        Command.Acquire job = atLeast(a, 500, 0);
+        Request.Acquire job = atLeast(a, 500, 0);
         log.apply(job);
         log.advanceMillis(20);
         assertThat(log.apply(a.release("k", log.token(job)))).isEqualTo(new Outcome.Released());
         assertThat(log.apply(b.tryAcquire("k")))
                 .isEqualTo(new Outcome.Refused(ErrorCode.NOT_AVAILABLE));
-        Command.Acquire next = b.acquire("k");
+        Request.Acquire next = b.acquire("k");
         log.apply(next);
         passMillis(479);
         assertThat(log.waits(next)).isTrue();
@@ -66,7 +67,7 @@ class ReservationTest {
 
     @Test
     void theMinimumTimeOutlivesTheSession() {
-        Command.Acquire job = atLeast(a, 500, 60_000);
+        Request.Acquire job = atLeast(a, 500, 60_000);
         log.apply(job);
         log.apply(a.close());
         log.restart();
@@ -77,7 +78,7 @@ class ReservationTest {
 
     @Test
     void afterItsMinimumTimeALockIsFreeAtOnce() {
-        Command.Acquire job = atLeast(a, 500, 0);
+        Request.Acquire job = atLeast(a, 500, 0);
         log.apply(job);
         log.advanceMillis(500);
         log.apply(a.release("k", log.token(job)));
@@ -86,9 +87,9 @@ class ReservationTest {
 
     @Test
     void anExtensionDoesNotEndTheMinimumTimeEarlier() {
-        Command.Acquire job = atLeast(a, 500, 0);
+        Request.Acquire job = atLeast(a, 500, 0);
         log.apply(job);
-        log.apply(new Command.ExtendHold(a.id(), 99, 0, K, 1, log.token(job), 100));
+        log.apply(new Request.ExtendHold(a.id(), 99, 0, K, 1, log.token(job), 100));
         passMillis(100);
         assertThat(log.isGone(job)).isTrue();
         assertThat(log.machine().holdCount()).isEqualTo(1);
@@ -109,7 +110,7 @@ class ReservationTest {
 
     @Test
     void aCancelledAcquireLeavesNoReservation() {
-        Command.Acquire job = atLeast(a, 500, 0);
+        Request.Acquire job = atLeast(a, 500, 0);
         log.apply(job);
         log.apply(a.cancel(job));
         assertThat(log.machine().holdCount()).isZero();
@@ -124,14 +125,14 @@ class ReservationTest {
 
     @Test
     void aDetachedLockIsTakenUpOnceWithItsSecretAndGetsANewToken() {
-        Command.Acquire checkOut = a.acquire("k");
+        Request.Acquire checkOut = a.acquire("k");
         log.apply(checkOut);
         long token = log.token(checkOut);
         assertThat(log.apply(a.detach("k", token, 60_000, SECRET)))
                 .isEqualTo(new Outcome.Granted(token, 60_000));
         log.apply(a.close());
         log.restart();
-        Command.Acquire waiter = b.acquire("k", 7);
+        Request.Acquire waiter = b.acquire("k", 7);
         log.apply(waiter);
 
         ErrorCode notHolder = ErrorCode.NOT_HOLDER;
@@ -139,7 +140,7 @@ class ReservationTest {
                 .isEqualTo(new Outcome.Refused(notHolder));
         assertThat(log.apply(b.takeUp("k", token + 1, SECRET)))
                 .isEqualTo(new Outcome.Refused(notHolder));
-        Command.TakeUp checkIn = b.takeUp("k", token, SECRET);
+        Request.TakeUp checkIn = b.takeUp("k", token, SECRET);
         Outcome.Granted taken = (Outcome.Granted) log.apply(checkIn);
         assertThat(taken.token()).isGreaterThan(token);
         assertThat(log.apply(checkIn)).as("a retry").isEqualTo(taken);
@@ -152,11 +153,11 @@ class ReservationTest {
 
     @Test
     void aDetachedLockThatNobodyTakesUpPassesOn() {
-        Command.Acquire checkOut = a.acquire("k");
+        Request.Acquire checkOut = a.acquire("k");
         log.apply(checkOut);
         long token = log.token(checkOut);
         log.apply(a.detach("k", token, 1_000, SECRET));
-        Command.Acquire waiter = b.acquire("k");
+        Request.Acquire waiter = b.acquire("k");
         log.apply(waiter);
         log.advanceMillis(1_000);
         assertThat(log.apply(a.takeUp("k", token, SECRET))).isInstanceOf(Outcome.Refused.class);
@@ -169,7 +170,7 @@ class ReservationTest {
 
     @Test
     void aReservationCannotBeTakenUpWithoutASecret() {
-        Command.Acquire job = atLeast(a, 500, 0);
+        Request.Acquire job = atLeast(a, 500, 0);
         log.apply(job);
         long token = log.token(job);
         log.apply(a.release("k", token));
@@ -181,7 +182,7 @@ class ReservationTest {
 
     @Test
     void onlyMutexesCanBeDetached() {
-        Command.Acquire reader =
+        Request.Acquire reader =
                 a.acquire(false, new LockRequest(K, 1, 0, "", LockMode.READ, AcquireTerms.NONE));
         log.apply(reader);
         assertThat(log.apply(a.detach("k", log.token(reader), 500, SECRET)))

@@ -6,6 +6,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class SemaphoreResizeTest {
         a = log.open();
     }
 
-    private Command.Acquire acquire(int permits, int limit) {
+    private Request.Acquire acquire(int permits, int limit) {
         owner++;
         return a.acquire(
                 true, new LockRequest(S, owner, 0, "", LockMode.semaphore(permits, limit)));
@@ -32,9 +33,9 @@ class SemaphoreResizeTest {
 
     @Test
     void moreWaitersGetInWhenItGrows() {
-        Command.Acquire first = acquire(2, 2);
-        Command.Acquire second = acquire(2, 2);
-        Command.Acquire third = acquire(1, 2);
+        Request.Acquire first = acquire(2, 2);
+        Request.Acquire second = acquire(2, 2);
+        Request.Acquire third = acquire(1, 2);
         log.applyEntry(first, second, third);
         assertThat(log.apply(a.resize("s", 5))).isEqualTo(new Outcome.Done());
         assertThat(log.holds(second)).isTrue();
@@ -43,14 +44,14 @@ class SemaphoreResizeTest {
 
     @Test
     void itTakesNoneBackWhenItShrinks() {
-        Command.Acquire first = acquire(1, 3);
-        Command.Acquire second = acquire(1, 3);
+        Request.Acquire first = acquire(1, 3);
+        Request.Acquire second = acquire(1, 3);
         log.applyEntry(first, second);
         log.apply(a.resize("s", 1));
         log.restart();
         assertThat(log.holds(first)).isTrue();
         assertThat(log.holds(second)).isTrue();
-        Command.Acquire third = acquire(1, 3);
+        Request.Acquire third = acquire(1, 3);
         log.apply(third);
         log.apply(a.release("s", first.lock().owner(), log.token(first)));
         assertThat(log.waits(third)).isTrue();
@@ -61,11 +62,11 @@ class SemaphoreResizeTest {
     @Test
     void theNewNumberStaysAndTakesThePlaceOfWhatClientsSay() {
         log.apply(a.resize("s", 1));
-        Command.Acquire all = acquire(3, 3);
+        Request.Acquire all = acquire(3, 3);
         log.apply(all);
         assertThat(log.waits(all)).as("more permits than there are").isTrue();
         log.restart();
-        Command.Acquire behind = acquire(1, 8);
+        Request.Acquire behind = acquire(1, 8);
         log.apply(behind);
         assertThat(log.waits(behind)).isTrue();
         log.apply(a.cancel(all));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -87,16 +88,16 @@ class SessionTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theEndFreesAllHoldsAndWaitsInOneEntry(boolean close) {
-        Command.Acquire holds1 = a.acquire("k1");
-        Command.Acquire holds2 = a.lease("k2", 60_000);
-        Command.Acquire alone = a.acquire("k3");
-        Command.Acquire blocks = c.acquire("k4");
-        Command.Acquire next1 = b.acquire("k1");
-        Command.Acquire next2 = c.acquire("k2");
+        Request.Acquire holds1 = a.acquire("k1");
+        Request.Acquire holds2 = a.lease("k2", 60_000);
+        Request.Acquire alone = a.acquire("k3");
+        Request.Acquire blocks = c.acquire("k4");
+        Request.Acquire next1 = b.acquire("k1");
+        Request.Acquire next2 = c.acquire("k2");
         log.applyEntry(holds1, holds2, alone, blocks);
         log.applyEntry(a.acquire("k4", 1), a.acquire("k4", 2)); // two threads of it wait
         log.applyEntry(a.acquire("k1", 2), next1, a.acquire("k2", 3), next2);
-        Command.Acquire last = b.acquire("k4");
+        Request.Acquire last = b.acquire("k4");
         log.apply(last);
 
         log.apply(close ? a.close() : expiry(a));
@@ -123,7 +124,7 @@ class SessionTest {
                                                 .anyMatch(each -> each.session().equals(a.id())));
     }
 
-    private Notice granted(Command.Acquire acquire) {
+    private Notice granted(Request.Acquire acquire) {
         return new Notice.WaiterGranted(acquire.session(), acquire.number(), log.token(acquire), 0);
     }
 
@@ -140,12 +141,12 @@ class SessionTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aWaiterWhoseSessionEndedIsNotGranted(boolean endsFirst) {
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire dead = b.acquire("k");
-        Command.Acquire next = c.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire dead = b.acquire("k");
+        Request.Acquire next = c.acquire("k");
         log.applyEntry(holder, dead, next);
         Command end = expiry(b);
-        Command release = a.release("k", log.token(holder));
+        Command release = Command.of(a.release("k", log.token(holder)));
         log.applyEntry(endsFirst ? end : release, endsFirst ? release : end);
         assertThat(log.isGone(dead)).isTrue();
         assertThat(log.holds(next)).isTrue();
@@ -156,9 +157,9 @@ class SessionTest {
     @Test
     void aDeadWaiterAtTheHeadDoesNotBlockAndTheLiveKeepTheirPlaces() {
         TestSession d = log.open();
-        Command.Acquire holder = a.acquire("k");
-        Command.Acquire live1 = c.acquire("k");
-        Command.Acquire live2 = d.acquire("k");
+        Request.Acquire holder = a.acquire("k");
+        Request.Acquire live1 = c.acquire("k");
+        Request.Acquire live2 = d.acquire("k");
         log.applyEntry(holder, b.acquire("k"), live1, live2);
         log.apply(a.release("k", log.token(holder)));
         log.apply(expiry(b));
@@ -168,13 +169,13 @@ class SessionTest {
 
     @Test
     void anExpiryIsOvertakenByAnyCommandOfTheSession() {
-        Command.Acquire acquire = a.acquire("k");
+        Request.Acquire acquire = a.acquire("k");
         for (Command sign :
                 List.of(
-                        acquire,
-                        acquire,
-                        a.release("j", 1),
-                        a.cancel(77),
+                        Command.of(acquire),
+                        Command.of(acquire),
+                        Command.of(a.release("j", 1)),
+                        Command.of(a.cancel(77)),
                         TestLog.opening(a.secret(), TestLog.TTL_MILLIS))) {
             Command expiry = expiry(a);
             log.apply(sign);

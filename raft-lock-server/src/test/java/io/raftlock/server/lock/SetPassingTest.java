@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,14 +16,14 @@ class SetPassingTest {
     private long lastOwner = 100;
 
     /** Asks for locks as a thread does, and blocks. */
-    private Command.Acquire lock(TestSession session, long owner, String... names) {
-        Command.Acquire acquire = session.acquireUntimed(owner, LockMode.MUTEX, names);
+    private Request.Acquire lock(TestSession session, long owner, String... names) {
+        Request.Acquire acquire = session.acquireUntimed(owner, LockMode.MUTEX, names);
         log.apply(acquire);
         return acquire;
     }
 
     /** Asks for locks as a grant does, which has an owner of its own. */
-    private Command.Acquire grant(TestSession session, String... names) {
+    private Request.Acquire grant(TestSession session, String... names) {
         return lock(session, ++lastOwner, names);
     }
 
@@ -33,11 +34,11 @@ class SetPassingTest {
 
     @Test
     void onlyThoseThatTheSetWaitsForPassIt() {
-        Command.Acquire a = grant(holder, "a");
-        Command.Acquire set = grant(sets, "a", "b");
+        Request.Acquire a = grant(holder, "a");
+        Request.Acquire set = grant(sets, "a", "b");
         grant(third, "unrelated");
-        Command.Acquire stranger = grant(third, "b");
-        Command.Acquire b = grant(holder, "b");
+        Request.Acquire stranger = grant(third, "b");
+        Request.Acquire b = grant(holder, "b");
         assertThat(log.holds(b)).isTrue();
         log.applyEntry(holder.cancel(b), holder.cancel(a));
         assertThat(log.holds(set)).isTrue();
@@ -47,9 +48,9 @@ class SetPassingTest {
     @Test
     void aWaiterPassesWhenItsLockBecomesFree() {
         lock(holder, 1, "a");
-        Command.Acquire before = grant(third, "b");
+        Request.Acquire before = grant(third, "b");
         grant(sets, "a", "b");
-        Command.Acquire b = lock(holder, 1, "b");
+        Request.Acquire b = lock(holder, 1, "b");
         log.apply(third.cancel(before));
         assertThat(log.holds(b)).isTrue();
     }
@@ -59,19 +60,19 @@ class SetPassingTest {
         lock(holder, 1, "a");
         lock(third, 1, "x");
         grant(sets, "a", "z");
-        Command.Acquire z = lock(third, 1, "z");
+        Request.Acquire z = lock(third, 1, "z");
         assertThat(log.waits(z)).isTrue();
-        Command.Acquire x = lock(holder, 1, "x");
+        Request.Acquire x = lock(holder, 1, "x");
         assertThat(log.holds(z)).isTrue();
         assertThat(log.waits(x)).isTrue();
     }
 
     @Test
     void aRequestFromBeforeTheHoldDoesNotPass() {
-        Command.Acquire blocking = grant(third, "a");
-        Command.Acquire ahead = grant(third, "b");
-        Command.Acquire early = holder.acquireUntimed(1, LockMode.MUTEX, "b");
-        Command.Acquire a = grant(holder, "a");
+        Request.Acquire blocking = grant(third, "a");
+        Request.Acquire ahead = grant(third, "b");
+        Request.Acquire early = holder.acquireUntimed(1, LockMode.MUTEX, "b");
+        Request.Acquire a = grant(holder, "a");
         grant(sets, "a", "b");
         log.apply(early);
         log.applyEntry(third.cancel(blocking), third.cancel(ahead));
@@ -85,7 +86,7 @@ class SetPassingTest {
         grant(holder, "a");
         grant(sets, "a", "b");
         for (int round = 0; round < 5; round++) {
-            Command.Acquire b = grant(holder, "b");
+            Request.Acquire b = grant(holder, "b");
             assertThat(log.holds(b)).isTrue();
             log.apply(holder.cancel(b));
         }
@@ -93,11 +94,11 @@ class SetPassingTest {
 
     @Test
     void holdsThatOverlapForEverDoNotStarveTheSet() {
-        Command.Acquire held = grant(holder, "a");
-        Command.Acquire set = grant(sets, "a", "b");
+        Request.Acquire held = grant(holder, "a");
+        Request.Acquire set = grant(sets, "a", "b");
         int passes = 0;
         while (passes < 10 && !log.holds(set)) {
-            Command.Acquire next = grant(holder, passes % 2 == 0 ? "b" : "a");
+            Request.Acquire next = grant(holder, passes % 2 == 0 ? "b" : "a");
             passes += log.holds(next) ? 1 : 0;
             log.restart();
             log.apply(holder.cancel(held));
@@ -108,16 +109,16 @@ class SetPassingTest {
 
     @Test
     void aThreadThatIsBlockedAlwaysPassesAndAGrantAfterAPause() {
-        Command.Acquire a = lock(holder, 1, "a");
+        Request.Acquire a = lock(holder, 1, "a");
         grant(sets, "a", "b", "c");
         lock(holder, 1, "c");
         log.apply(holder.cancel(a));
         for (int round = 0; round < 5; round++) {
-            Command.Acquire b = lock(holder, 1, "b");
+            Request.Acquire b = lock(holder, 1, "b");
             assertThat(log.holds(b)).isTrue();
             log.apply(holder.cancel(b));
         }
-        Command.Acquire b = grant(holder, "b");
+        Request.Acquire b = grant(holder, "b");
         stampAfter(49);
         assertThat(log.waits(b)).isTrue();
         stampAfter(1);

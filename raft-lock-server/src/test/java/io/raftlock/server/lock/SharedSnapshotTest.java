@@ -32,7 +32,7 @@ class SharedSnapshotTest {
             List<Command> commands = new ArrayList<>();
             for (TestSession session : sessions) {
                 session.acknowledge();
-                commands.add(session.acquire("lock-" + lock));
+                commands.add(Command.of(session.acquire("lock-" + lock)));
             }
             tokens[lock] = apply(commands);
         }
@@ -65,7 +65,11 @@ class SharedSnapshotTest {
         turns[lock]++;
         holder.acknowledge();
         String name = "lock-" + lock;
-        tokens[lock] = apply(List.of(holder.release(name, tokens[lock]), holder.acquire(name)));
+        tokens[lock] =
+                apply(
+                        List.of(
+                                Command.of(holder.release(name, tokens[lock])),
+                                Command.of(holder.acquire(name))));
     }
 
     /** Applies the commands. Returns the token if the first one leads to a grant. */

@@ -21,9 +21,9 @@ class SnapshotTest {
         LockStateMachine first = log.machine();
         LockStateMachine second = new LockStateMachine(first.snapshot());
         List<Command> more = new ArrayList<>();
-        more.add(a.release("k", first.snapshot().locks().get(0).hold().token()));
-        more.add(b.acquire("new"));
-        more.add(c.acquire("k", 9));
+        more.add(Command.of(a.release("k", first.snapshot().locks().get(0).hold().token())));
+        more.add(Command.of(b.acquire("new")));
+        more.add(Command.of(c.acquire("k", 9)));
         more.add(new Command.ExpireHold(first.snapshot().locks().get(1).name(), 1));
         more.add(b.close());
         more.add(new Command.Stamp());

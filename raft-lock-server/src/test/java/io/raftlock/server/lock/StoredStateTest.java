@@ -8,6 +8,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.format.Formats;
 
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class StoredStateTest {
     private final TestSession careless = log.open("careless");
     private final TestSession other = log.open("other");
 
-    private Command.Acquire await(TestSession session, String name, int count) {
+    private Request.Acquire await(TestSession session, String name, int count) {
         return session.acquire(name, 1, LockMode.latch(count));
     }
 
@@ -42,7 +43,7 @@ class StoredStateTest {
     @Test
     void readingOrAwaitingALatchLeavesNothingBehind() {
         assertThat(log.apply(careless.countDown("l", 3, 0))).isEqualTo(new Outcome.Counted(3));
-        Command.Acquire wait = await(careless, "l", 3);
+        Request.Acquire wait = await(careless, "l", 3);
         log.apply(wait);
         assertThat(log.refusal(other.countDown("l", 2, 1))).isEqualTo(ErrorCode.WRONG_KIND);
         log.apply(careless.cancel(wait));
@@ -86,7 +87,7 @@ class StoredStateTest {
     @Test
     void aLatchEndsWithItsLifetimeAndItsWaitersAreRefused() {
         log.apply(careless.countDown("l", 3, 1, 1_000));
-        Command.Acquire wait = await(other, "l", 3);
+        Request.Acquire wait = await(other, "l", 3);
         log.apply(wait);
         log.advanceMillis(600);
         log.apply(careless.countDown("l", 3, 1));
@@ -114,7 +115,7 @@ class StoredStateTest {
     void deletingAnOpenLatchLetsAllItsWaitersThrough() {
         TestLog slow = TestLog.inFormat(Formats.NEWEST, new Capacity(20, 20, 2, 100, 100));
         TestSession session = slow.open();
-        List<Command.Acquire> waits =
+        List<Request.Acquire> waits =
                 IntStream.range(0, 9)
                         .mapToObj(owner -> session.acquire("l", owner, LockMode.latch(1)))
                         .toList();
@@ -129,8 +130,8 @@ class StoredStateTest {
     @Test
     void aSemaphoreWhoseNumberIsDeletedHasWhatItsOldestClaimDeclares() {
         log.apply(careless.resize("s", 10));
-        Command.Acquire oldest = careless.acquire("s", 1, LockMode.semaphore(4, 5));
-        Command.Acquire large = other.acquire("s", 2, LockMode.semaphore(8, 9));
+        Request.Acquire oldest = careless.acquire("s", 1, LockMode.semaphore(4, 5));
+        Request.Acquire large = other.acquire("s", 2, LockMode.semaphore(8, 9));
         log.applyEntry(oldest, other.acquire("s", 1, LockMode.semaphore(1, 9)), large);
         assertThat(log.apply(other.delete("s", LockMode.Kind.SEMAPHORE)))
                 .isEqualTo(new Outcome.Done());
@@ -147,7 +148,7 @@ class StoredStateTest {
         log.apply(careless.countDown("import/1", 2, 1));
         setQuota(Quota.Scope.PREFIX, "import/", Quota.Resource.LATCHES, 1);
         setQuota(Quota.Scope.CLIENT, "", Quota.Resource.SEMAPHORES, 1);
-        log.applyEntry(careless.resize("s1", 2), careless.close());
+        log.applyEntry(Command.of(careless.resize("s1", 2)), careless.close());
         log.restart();
         TestSession again = log.open("careless");
         assertThat(log.refusal(again.resize("s2", 2))).isEqualTo(ErrorCode.LIMIT_REACHED);
@@ -163,10 +164,10 @@ class StoredStateTest {
     @Test
     void aReservationCountsAsALockOfTheClientThatLeftIt() {
         setQuota(Quota.Scope.CLIENT, "", Quota.Resource.LOCKS, 1);
-        Command.Acquire first = careless.acquire("r");
+        Request.Acquire first = careless.acquire("r");
         log.apply(first);
         long token = log.token(first);
-        log.applyEntry(careless.detach("r", token, 5_000, 7), careless.close());
+        log.applyEntry(Command.of(careless.detach("r", token, 5_000, 7)), careless.close());
         log.restart();
         assertThat(stored())
                 .containsExactly(
@@ -179,15 +180,15 @@ class StoredStateTest {
                                 5_000));
         TestSession again = log.open("careless");
         assertThat(log.refusal(again.acquire("second"))).isEqualTo(ErrorCode.LIMIT_REACHED);
-        Command.TakeUp takeUp = again.takeUp("r", token, 7);
+        Request.TakeUp takeUp = again.takeUp("r", token, 7);
         assertThat(log.apply(takeUp)).as("its own").isInstanceOf(Outcome.Granted.class);
         assertThat(stored()).isEmpty();
     }
 
     @Test
     void anOperatorDeletesAReservationAndTheLockPassesOn() {
-        Command.Acquire first = careless.acquire("r");
-        Command.Acquire next = other.acquire("r");
+        Request.Acquire first = careless.acquire("r");
+        Request.Acquire next = other.acquire("r");
         log.applyEntry(first, next);
         assertThat(log.refusal(new Command.ForceDelete(new LockName("r"))))
                 .as("a hold is not deleted")

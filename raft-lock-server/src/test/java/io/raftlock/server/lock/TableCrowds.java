@@ -17,6 +17,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
@@ -202,7 +203,7 @@ final class TableCrowds {
         return log.next(
                 session,
                 (id, number, upTo) ->
-                        new Command.Delete(id, number, upTo, new LockName(name), kind));
+                        new Request.Delete(id, number, upTo, new LockName(name), kind));
     }
 
     /** One entry of the table lives for a millisecond, and the crowd for a lease. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionSecret;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A log with one state machine. After each entry it checks that tokens rise, and that a machine
@@ -60,6 +62,17 @@ final class TestLog {
         return applyEntry(command).get(0);
     }
 
+    Outcome apply(Request.Numbered request) {
+        return apply(Command.of(request));
+    }
+
+    List<Outcome> applyEntry(Request.Numbered first, Request.Numbered... more) {
+        return applyEntry(
+                Stream.concat(Stream.of(first), Stream.of(more))
+                        .map(Command::of)
+                        .toArray(Command[]::new));
+    }
+
     List<Outcome> applyEntry(Command... commands) {
         return applyStamped(clockMillis, commands);
     }
@@ -104,22 +117,22 @@ final class TestLog {
         return new Command.OpenSession(secret, ttlMillis, NOBODY);
     }
 
-    long token(Command.Acquire acquire) {
+    long token(Request.Acquire acquire) {
         ClaimState state = machine.claimState(acquire.session(), acquire.number());
         return ((ClaimState.Holding) state).hold().token();
     }
 
-    boolean holds(Command.Acquire acquire) {
+    boolean holds(Request.Acquire acquire) {
         return machine.claimState(acquire.session(), acquire.number())
                 instanceof ClaimState.Holding;
     }
 
-    boolean waits(Command.Acquire acquire) {
+    boolean waits(Request.Acquire acquire) {
         return machine.claimState(acquire.session(), acquire.number())
                 instanceof ClaimState.Waiting;
     }
 
-    boolean isGone(Command.Acquire acquire) {
+    boolean isGone(Request.Acquire acquire) {
         return machine.claimState(acquire.session(), acquire.number()) instanceof ClaimState.Gone;
     }
 
@@ -145,13 +158,17 @@ final class TestLog {
                 machine.overdueHolds(clockMillis, LogPosition.MAX_BATCH).toArray(Command[]::new));
     }
 
+    ErrorCode refusal(Request.Numbered request) {
+        return refusal(Command.of(request));
+    }
+
     /** Returns why the command is refused. */
     ErrorCode refusal(Command command) {
         return ((Outcome.Refused) apply(command)).code();
     }
 
     /** Returns why the last entry has refused the waiter. A retry is told the same. */
-    ErrorCode refusalOfWaiter(Command.Acquire acquire) {
+    ErrorCode refusalOfWaiter(Request.Acquire acquire) {
         Outcome.Refused why =
                 notices.stream()
                         .filter(Notice.WaiterRefused.class::isInstance)

@@ -4,6 +4,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
@@ -35,24 +36,24 @@ final class TestSession {
         answeredUpTo = lastNumber;
     }
 
-    Command.Acquire acquire(String name) {
+    Request.Acquire acquire(String name) {
         return acquire(name, 1);
     }
 
-    Command.Acquire acquire(String name, long owner) {
+    Request.Acquire acquire(String name, long owner) {
         return acquire(name, owner, true, 0);
     }
 
-    Command.Acquire tryAcquire(String name) {
+    Request.Acquire tryAcquire(String name) {
         return acquire(name, 1, false, 0);
     }
 
-    Command.Acquire lease(String name, long maxHoldMillis) {
+    Request.Acquire lease(String name, long maxHoldMillis) {
         return acquire(name, 1, true, maxHoldMillis);
     }
 
-    private Command.Acquire acquire(String name, long owner, boolean queue, long maxHoldMillis) {
-        return new Command.Acquire(
+    private Request.Acquire acquire(String name, long owner, boolean queue, long maxHoldMillis) {
+        return new Request.Acquire(
                 id,
                 ++lastNumber,
                 answeredUpTo,
@@ -61,17 +62,17 @@ final class TestSession {
     }
 
     /** Asks for a lock with all that can be said about it. */
-    Command.Acquire acquire(boolean queue, LockRequest lock) {
-        return new Command.Acquire(id, ++lastNumber, answeredUpTo, queue, lock);
+    Request.Acquire acquire(boolean queue, LockRequest lock) {
+        return new Request.Acquire(id, ++lastNumber, answeredUpTo, queue, lock);
     }
 
-    Command.DetachHold detach(String name, long token, long reservedMillis, long secret) {
+    Request.DetachHold detach(String name, long token, long reservedMillis, long secret) {
         return detach(name, 1, token, reservedMillis, secret);
     }
 
-    Command.DetachHold detach(
+    Request.DetachHold detach(
             String name, long owner, long token, long reservedMillis, long secret) {
-        return new Command.DetachHold(
+        return new Request.DetachHold(
                 id,
                 ++lastNumber,
                 answeredUpTo,
@@ -82,66 +83,66 @@ final class TestSession {
                 secret);
     }
 
-    Command.TakeUp takeUp(String name, long token, long secret) {
+    Request.TakeUp takeUp(String name, long token, long secret) {
         return takeUp(new LockRequest(new LockName(name), 1, 0, "why"), token, secret);
     }
 
-    Command.TakeUp takeUp(LockRequest lock, long token, long secret) {
-        return new Command.TakeUp(id, ++lastNumber, answeredUpTo, lock, token, secret);
+    Request.TakeUp takeUp(LockRequest lock, long token, long secret) {
+        return new Request.TakeUp(id, ++lastNumber, answeredUpTo, lock, token, secret);
     }
 
-    Command.ResizeSemaphore resize(String name, int permits) {
-        return new Command.ResizeSemaphore(
+    Request.ResizeSemaphore resize(String name, int permits) {
+        return new Request.ResizeSemaphore(
                 id, ++lastNumber, answeredUpTo, new LockName(name), permits);
     }
 
-    Command.CountDown countDown(String name, int count, int by) {
-        return new Command.CountDown(id, ++lastNumber, answeredUpTo, new LockName(name), count, by);
+    Request.CountDown countDown(String name, int count, int by) {
+        return new Request.CountDown(id, ++lastNumber, answeredUpTo, new LockName(name), count, by);
     }
 
-    Command.Release release(String name, long token) {
+    Request.Release release(String name, long token) {
         return release(name, 1, token);
     }
 
-    Command.Release release(String name, long owner, long token) {
-        return new Command.Release(
+    Request.Release release(String name, long owner, long token) {
+        return new Request.Release(
                 id, ++lastNumber, answeredUpTo, new LockName(name), owner, token);
     }
 
-    Command.CancelAcquire cancel(Command.Acquire acquire) {
+    Request.CancelAcquire cancel(Request.Acquire acquire) {
         return cancel(acquire.number());
     }
 
-    Command.CancelAcquire cancel(long acquireNumber) {
-        return new Command.CancelAcquire(id, ++lastNumber, answeredUpTo, acquireNumber);
+    Request.CancelAcquire cancel(long acquireNumber) {
+        return new Request.CancelAcquire(id, ++lastNumber, answeredUpTo, acquireNumber);
     }
 
     Command.CloseSession close() {
         return new Command.CloseSession(id, secret);
     }
 
-    Command.Acquire cache(String name) {
+    Request.Acquire cache(String name) {
         return acquire(
                 true,
                 new LockRequest(new LockName(name), 1, 0, "why").withCaching(true, List.of()));
     }
 
-    Command.RenewTokens renew(String name, long token) {
-        return new Command.RenewTokens(
+    Request.RenewTokens renew(String name, long token) {
+        return new Request.RenewTokens(
                 id, ++lastNumber, answeredUpTo, new LockName(name), 1, token);
     }
 
-    Command.ExtendHold extend(String name, long token, long holdMillis) {
-        return new Command.ExtendHold(
+    Request.ExtendHold extend(String name, long token, long holdMillis) {
+        return new Request.ExtendHold(
                 id, ++lastNumber, answeredUpTo, new LockName(name), 1, token, holdMillis);
     }
 
-    Command.Acquire acquire(String name, long owner, LockMode mode) {
+    Request.Acquire acquire(String name, long owner, LockMode mode) {
         return acquire(true, new LockRequest(new LockName(name), owner, 0, "", mode));
     }
 
     /** Asks for one lock or a set, for an owner that does nothing else until it has them. */
-    Command.Acquire acquireUntimed(long owner, LockMode mode, String... names) {
+    Request.Acquire acquireUntimed(long owner, LockMode mode, String... names) {
         List<LockName> all = Stream.of(names).map(LockName::new).toList();
         return acquire(
                 true,
@@ -154,17 +155,17 @@ final class TestSession {
                         AcquireTerms.of(0, all.subList(1, all.size()), true)));
     }
 
-    Command.ResizeSemaphore resize(String name, int permits, long lifetimeMillis) {
-        return new Command.ResizeSemaphore(
+    Request.ResizeWithLifetime resize(String name, int permits, long lifetimeMillis) {
+        return new Request.ResizeWithLifetime(
                 id, ++lastNumber, answeredUpTo, new LockName(name), permits, lifetimeMillis);
     }
 
-    Command.CountDown countDown(String name, int count, int by, long lifetimeMillis) {
-        return new Command.CountDown(
+    Request.CountDownWithLifetime countDown(String name, int count, int by, long lifetimeMillis) {
+        return new Request.CountDownWithLifetime(
                 id, ++lastNumber, answeredUpTo, new LockName(name), count, by, lifetimeMillis);
     }
 
-    Command.Delete delete(String name, LockMode.Kind of) {
-        return new Command.Delete(id, ++lastNumber, answeredUpTo, new LockName(name), of);
+    Request.Delete delete(String name, LockMode.Kind of) {
+        return new Request.Delete(id, ++lastNumber, answeredUpTo, new LockName(name), of);
     }
 }

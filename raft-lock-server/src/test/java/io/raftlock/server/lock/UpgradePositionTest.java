@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class UpgradePositionTest {
 
     private Outcome acquire(long number, long owner, LockMode mode) {
         LockRequest lock = new LockRequest(new LockName("k"), owner, 0, "", mode);
-        return log.apply(new Command.Acquire(session.id(), number, 0, true, lock));
+        return log.apply(new Request.Acquire(session.id(), number, 0, true, lock));
     }
 
     @Test

@@ -56,14 +56,14 @@ class UsedNamesTest {
         for (int i = from; i < from + NAMES_PER_ENTRY; i++) {
             String name = "name-%07d".formatted(i);
             long token = LogPosition.of(index, commands.size()).value();
-            commands.add(i % 5 == 0 ? a.lease(name, 1_000) : a.acquire(name));
+            commands.add(Command.of(i % 5 == 0 ? a.lease(name, 1_000) : a.acquire(name)));
             if (i % 5 == 1) {
-                commands.add(b.acquire(name));
+                commands.add(Command.of(b.acquire(name)));
             }
             long passedOn = LogPosition.of(index, commands.size()).value();
-            commands.add(a.release(name, token));
+            commands.add(Command.of(a.release(name, token)));
             if (i % 5 == 1) {
-                commands.add(b.release(name, passedOn));
+                commands.add(Command.of(b.release(name, passedOn)));
             }
         }
         Applied applied = machine.apply(index, new Entry(0, commands));

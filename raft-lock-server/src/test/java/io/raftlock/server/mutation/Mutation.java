@@ -59,7 +59,7 @@ public enum Mutation {
     A_RETRIED_RELEASE_IS_REFUSED(
             "lock/LockStateMachine",
             "        if (firstAnswer != null) {",
-            "        if (firstAnswer != null && !(command instanceof Command.Release)) {"),
+            "        if (firstAnswer != null && !(request instanceof Request.Release)) {"),
 
     A_SNAPSHOT_FORGETS_ANSWERS(
             "lock/Session",
@@ -116,7 +116,7 @@ public enum Mutation {
     A_RETRIED_EXTENSION_EXTENDS_AGAIN(
             "lock/LockStateMachine",
             "        if (firstAnswer != null) {",
-            "        if (firstAnswer != null && !(command instanceof Command.ExtendHold)) {"),
+            "        if (firstAnswer != null && !(request instanceof Request.ExtendHold)) {"),
     A_HOLD_IS_EXTENDED_AFTER_ITS_END(
             "lock/LockCommands",
             "extend.token());\n        if (hold == null || hold.isExpired(clockMillis)) {",

@@ -145,7 +145,8 @@ class MemoryGuardTest {
         fill();
         Request.Acquire retry = client.acquiring(1, "a", LockMode.MUTEX);
         leader.log.delay();
-        leader.log.apply(new Command.Acquire(client.session(), 1, 0, true, retry.lock()));
+        leader.log.apply(
+                Command.of(new Request.Acquire(client.session(), 1, 0, true, retry.lock())));
         client.line().send(0, 99, retry);
         leader.log.applyDelayed();
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.ClaimState;
@@ -36,10 +37,12 @@ class UncollectedAcquiresTest {
     @BeforeEach
     void queueBehindAHolder() {
         acquires.lead(1);
-        log.apply(new Command.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, "")));
-        Command.Acquire acquire =
-                new Command.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
-        log.apply(acquire);
+        log.apply(
+                Command.of(
+                        new Request.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, ""))));
+        Request.Acquire acquire =
+                new Request.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
+        log.apply(Command.of(acquire));
         acquires.applied(acquire);
     }
 
@@ -58,16 +61,19 @@ class UncollectedAcquiresTest {
     }
 
     private void grant() {
-        log.apply(new Command.CancelAcquire(holder, 2, 0, 1));
+        log.apply(Command.of(new Request.CancelAcquire(holder, 2, 0, 1)));
     }
 
     private void collect() {
-        log.apply(new Command.CancelAcquire(caller, HttpNumbers.spare(NUMBER), 0, 0));
+        log.apply(Command.of(new Request.CancelAcquire(caller, HttpNumbers.spare(NUMBER), 0, 0)));
     }
 
     private void forgetTheId() {
         long later = HttpNumbers.of(1 + HttpNumbers.WINDOW, "anything");
-        log.apply(new Command.CancelAcquire(caller, later, HttpNumbers.answeredUpTo(later), 0));
+        log.apply(
+                Command.of(
+                        new Request.CancelAcquire(
+                                caller, later, HttpNumbers.answeredUpTo(later), 0)));
     }
 
     private ClaimState keepAlive() {
@@ -143,7 +149,10 @@ class UncollectedAcquiresTest {
         collect();
         forgetTheId();
         long high = NUMBER + 2;
-        log.apply(new Command.Acquire(holder, high, 0, true, new LockRequest(NAME, high, 0, "")));
+        log.apply(
+                Command.of(
+                        new Request.Acquire(
+                                holder, high, 0, true, new LockRequest(NAME, high, 0, ""))));
 
         acquires.lead(2);
         pass(FAILOVER_GRACE_NANOS);

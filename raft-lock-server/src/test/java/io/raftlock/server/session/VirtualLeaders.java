@@ -3,6 +3,7 @@ package io.raftlock.server.session;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.Formats;
@@ -121,12 +122,13 @@ final class VirtualLeaders implements LeaderLog, LastHeard {
 
     Outcome lock(SessionId session, long number, String name, long maxHoldMillis) {
         return apply(
-                new Command.Acquire(
-                        session,
-                        number,
-                        0,
-                        true,
-                        new LockRequest(new LockName(name), number, maxHoldMillis, "")));
+                Command.of(
+                        new Request.Acquire(
+                                session,
+                                number,
+                                0,
+                                true,
+                                new LockRequest(new LockName(name), number, maxHoldMillis, ""))));
     }
 
     /** Sends a keep-alive; the answers are added to the list. */

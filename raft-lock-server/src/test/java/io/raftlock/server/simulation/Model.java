@@ -8,6 +8,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Applied;
@@ -224,7 +225,7 @@ final class Model {
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
-                    once(at, (Command.Numbered) command);
+                    once(at, command.request());
             case ACQUIRE_ABOVE_DECLARED,
                     RESIZE_WITH_LIFETIME,
                     COUNT_DOWN_WITH_LIFETIME,
@@ -376,7 +377,7 @@ final class Model {
 
     // -- requests
 
-    private Outcome once(long at, Command.Numbered command) {
+    private Outcome once(long at, Request.Numbered command) {
         if (isEnded(command.session())) {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
@@ -392,26 +393,26 @@ final class Model {
         return session.answers.get(command.number());
     }
 
-    private Outcome first(long at, Command.Numbered command) {
-        if (command instanceof Command.Acquire acquire) {
+    private Outcome first(long at, Request.Numbered command) {
+        if (command instanceof Request.Acquire acquire) {
             return acquire(at, acquire);
         }
-        if (command instanceof Command.CancelAcquire cancel) {
+        if (command instanceof Request.CancelAcquire cancel) {
             return cancel(at, cancel);
         }
-        if (command instanceof Command.RenewTokens renew) {
+        if (command instanceof Request.RenewTokens renew) {
             return renew(renew);
         }
-        if (command instanceof Command.ExtendHold extend) {
+        if (command instanceof Request.ExtendHold extend) {
             return extend(extend);
         }
-        if (command instanceof Command.DetachHold detach) {
+        if (command instanceof Request.DetachHold detach) {
             return detach(detach);
         }
-        if (command instanceof Command.TakeUp takeUp) {
+        if (command instanceof Request.TakeUp takeUp) {
             return takeUp(at, takeUp);
         }
-        if (command instanceof Command.ResizeSemaphore resize) {
+        if (command instanceof Request.ResizeWithLifetime resize) {
             endExpired(at, resize.name());
             ModelLock lock = locks.get(resize.name());
             if (lock.isUsedOtherThanAs(LockMode.Kind.SEMAPHORE)) {
@@ -425,13 +426,13 @@ final class Model {
             admitWaiters(at);
             return new Outcome.Done();
         }
-        if (command instanceof Command.CountDown down) {
+        if (command instanceof Request.CountDownWithLifetime down) {
             endExpired(at, down.name());
             int remaining = locks.get(down.name()).countDown(down.count(), down.by());
             admitWaiters(at);
             return new Outcome.Counted(remaining);
         }
-        Command.Release release = (Command.Release) command;
+        Request.Release release = (Request.Release) command;
         Optional<Grant> hold =
                 locks.get(release.name())
                         .holdOf(release.session(), release.owner(), release.token());
@@ -443,7 +444,7 @@ final class Model {
         return new Outcome.Released();
     }
 
-    private Outcome acquire(long at, Command.Acquire acquire) {
+    private Outcome acquire(long at, Request.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
         acquire.lock().names().forEach(name -> endExpired(at, name));
         if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
@@ -478,7 +479,7 @@ final class Model {
                 : new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
     }
 
-    private Outcome cancel(long at, Command.CancelAcquire cancel) {
+    private Outcome cancel(long at, Request.CancelAcquire cancel) {
         Known session = sessions.get(cancel.session());
         long number = cancel.acquireNumber();
         Optional<Grant> hold = locks.holdOf(cancel.session(), number);
@@ -491,7 +492,7 @@ final class Model {
         return new Outcome.Cancelled();
     }
 
-    private Outcome renew(Command.RenewTokens renew) {
+    private Outcome renew(Request.RenewTokens renew) {
         Optional<Grant> hold =
                 locks.get(renew.name()).holdOf(renew.session(), renew.owner(), renew.token());
         if (hold.isEmpty()) {
@@ -501,7 +502,7 @@ final class Model {
         return new Outcome.Granted(renew.token(), hold.get().deadlineMillis());
     }
 
-    private Outcome extend(Command.ExtendHold extend) {
+    private Outcome extend(Request.ExtendHold extend) {
         Optional<Grant> hold =
                 locks.get(extend.name()).holdOf(extend.session(), extend.owner(), extend.token());
         if (hold.isEmpty() || isOver(hold.get())) {
@@ -515,7 +516,7 @@ final class Model {
         return new Outcome.Granted(extend.token(), deadlineMillis);
     }
 
-    private Outcome detach(Command.DetachHold detach) {
+    private Outcome detach(Request.DetachHold detach) {
         Optional<Grant> hold =
                 locks.get(detach.name()).holdOf(detach.session(), detach.owner(), detach.token());
         if (hold.isEmpty() || isOver(hold.get()) || recalls.isForced(hold.get().claim())) {
@@ -527,7 +528,7 @@ final class Model {
         return new Outcome.Granted(detach.token(), untilMillis);
     }
 
-    private Outcome takeUp(long at, Command.TakeUp takeUp) {
+    private Outcome takeUp(long at, Request.TakeUp takeUp) {
         // The first token of a restored cluster stands for all earlier ones.
         long token = epochBase == 0 ? takeUp.token() : Math.max(takeUp.token(), epochBase + 1);
         Optional<Grant> reserved =

@@ -4,6 +4,7 @@ import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
@@ -85,23 +86,25 @@ final class OrderedCaller {
                             : acquired.remove();
             Grant hold = ((ClaimState.Holding) machine.claimState(client.session, ending)).hold();
             return Optional.of(
-                    new Command.Release(
-                            client.session,
-                            number,
-                            number - 1,
-                            hold.claim().name(),
-                            hold.claim().lock().owner(),
-                            hold.token()));
+                    Command.of(
+                            new Request.Release(
+                                    client.session,
+                                    number,
+                                    number - 1,
+                                    hold.claim().name(),
+                                    hold.claim().lock().owner(),
+                                    hold.token())));
         }
         acquired.add(number);
         LockRequest request = request(toAcquire.remove(), thread == 0 ? number : thread);
         return Optional.of(
-                new Command.Acquire(
-                        client.session,
-                        number,
-                        number - 1,
-                        true,
-                        isTimed ? request : request.untimed()));
+                Command.of(
+                        new Request.Acquire(
+                                client.session,
+                                number,
+                                number - 1,
+                                true,
+                                isTimed ? request : request.untimed())));
     }
 
     private void planTask() {

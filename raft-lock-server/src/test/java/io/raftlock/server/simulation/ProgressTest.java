@@ -7,6 +7,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.format.Formats;
@@ -79,13 +80,14 @@ class ProgressTest {
                         100,
                         hold.isReservation()
                                 ? new Command.ExpireHold(claim.name(), hold.token())
-                                : new Command.Release(
-                                        claim.session(),
-                                        number,
-                                        number - 1,
-                                        claim.name(),
-                                        claim.lock().owner(),
-                                        hold.token()));
+                                : Command.of(
+                                        new Request.Release(
+                                                claim.session(),
+                                                number,
+                                                number - 1,
+                                                claim.name(),
+                                                claim.lock().owner(),
+                                                hold.token())));
             }
             stampIfDue(machine, 100);
         }
@@ -173,11 +175,14 @@ class ProgressTest {
                     numbers[at] = ++number;
                     LockRequest lease =
                             new LockRequest(names.get(at), number, 500 + chance.nextInt(1_500), "");
-                    apply(machine, 0, new Command.Acquire(busy, number, number - 1, true, lease));
+                    apply(
+                            machine,
+                            0,
+                            Command.of(new Request.Acquire(busy, number, number - 1, true, lease)));
                 }
             }
             // After the first time, this is a retry.
-            apply(machine, 0, new Command.Acquire(patient, 1, 0, true, set));
+            apply(machine, 0, Command.of(new Request.Acquire(patient, 1, 0, true, set)));
             apply(machine, 10, new Command.Stamp());
             machine.overdueHolds(machine.clockMillis(), 1)
                     .forEach(expiry -> apply(machine, 0, expiry));

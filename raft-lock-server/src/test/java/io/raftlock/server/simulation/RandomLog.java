@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Capacity;
@@ -96,7 +97,8 @@ final class RandomLog {
                 oneIn(3)
                         ? lock.withCaching(isCached, List.of())
                         : lock.untimed().withCaching(isCached, inUse);
-        return new Command.Acquire(session, ++lastNumber, acknowledged(), !oneIn(6), lock);
+        return Command.of(
+                new Request.Acquire(session, ++lastNumber, acknowledged(), !oneIn(6), lock));
     }
 
     private LockMode mode(LockMode.Kind kind) {
@@ -135,23 +137,30 @@ final class RandomLog {
         if (hold.isReservation() && oneIn(2)) {
             LockRequest lock =
                     new LockRequest(name, chance.nextInt(4), oneIn(3) ? millis() : 0, "");
-            return new Command.TakeUp(
-                    session,
-                    number,
-                    upTo,
-                    oneIn(3) ? lock : lock.keepingMinHold(),
-                    hold.token(),
-                    owner);
+            return Command.of(
+                    new Request.TakeUp(
+                            session,
+                            number,
+                            upTo,
+                            oneIn(3) ? lock : lock.keepingMinHold(),
+                            hold.token(),
+                            owner));
         }
         return switch (chance.nextInt(14)) {
             case 0 ->
-                    new Command.ExtendHold(
-                            session, number, upTo, name, owner, hold.token(), millis());
+                    Command.of(
+                            new Request.ExtendHold(
+                                    session, number, upTo, name, owner, hold.token(), millis()));
             case 1, 2 ->
-                    new Command.DetachHold(
-                            session, number, upTo, name, owner, hold.token(), millis(), 7);
-            case 3, 4 -> new Command.CancelAcquire(session, number, upTo, claim.number());
-            case 5 -> new Command.RenewTokens(session, number, upTo, name, owner, hold.token());
+                    Command.of(
+                            new Request.DetachHold(
+                                    session, number, upTo, name, owner, hold.token(), millis(), 7));
+            case 3, 4 ->
+                    Command.of(new Request.CancelAcquire(session, number, upTo, claim.number()));
+            case 5 ->
+                    Command.of(
+                            new Request.RenewTokens(
+                                    session, number, upTo, name, owner, hold.token()));
             case 6 ->
                     new Command.ForceRelease(
                             name,
@@ -160,7 +169,9 @@ final class RandomLog {
                             "",
                             isFormat6() && oneIn(2) ? session : new SessionId(0));
             case 7 -> new Command.ExpireHold(name, hold.token());
-            default -> new Command.Release(session, number, upTo, name, owner, hold.token());
+            default ->
+                    Command.of(
+                            new Request.Release(session, number, upTo, name, owner, hold.token()));
         };
     }
 
@@ -172,32 +183,36 @@ final class RandomLog {
             // Chance alone seldom shrinks a semaphore below a request that waits for it.
             Claim wait = any(large);
             int permits = wait.lock().mode().permits() - 1;
-            return new Command.ResizeSemaphore(
-                    session, number, acknowledged(), wait.name(), permits, 0);
+            return Command.of(
+                    new Request.ResizeWithLifetime(
+                            session, number, acknowledged(), wait.name(), permits, 0));
         }
         LockMode.Kind kind = oneIn(3) ? LockMode.Kind.SEMAPHORE : LockMode.Kind.LATCH;
         if (isFormat6() && oneIn(6)) {
             return oneIn(2)
-                    ? new Command.Delete(session, number, acknowledged(), name(kind), kind)
+                    ? Command.of(
+                            new Request.Delete(session, number, acknowledged(), name(kind), kind))
                     : new Command.ForceDelete(name(oneIn(2) ? kind : LockMode.Kind.MUTEX));
         }
         long lifetimeMillis = isFormat6() && oneIn(3) ? millis() : 0;
         return kind == LockMode.Kind.LATCH
-                ? new Command.CountDown(
-                        session,
-                        number,
-                        acknowledged(),
-                        name(kind),
-                        2,
-                        chance.nextInt(3),
-                        lifetimeMillis)
-                : new Command.ResizeSemaphore(
-                        session,
-                        number,
-                        acknowledged(),
-                        name(kind),
-                        1 + chance.nextInt(5),
-                        lifetimeMillis);
+                ? Command.of(
+                        new Request.CountDownWithLifetime(
+                                session,
+                                number,
+                                acknowledged(),
+                                name(kind),
+                                2,
+                                chance.nextInt(3),
+                                lifetimeMillis))
+                : Command.of(
+                        new Request.ResizeWithLifetime(
+                                session,
+                                number,
+                                acknowledged(),
+                                name(kind),
+                                1 + chance.nextInt(5),
+                                lifetimeMillis));
     }
 
     private static boolean wantsSeveralPermits(Claim claim) {
@@ -214,8 +229,9 @@ final class RandomLog {
         int roll = chance.nextInt(12);
         if (roll < 3 && !waits.isEmpty()) {
             Claim wait = any(waits);
-            return new Command.CancelAcquire(
-                    wait.session(), ++lastNumber, acknowledged(), wait.number());
+            return Command.of(
+                    new Request.CancelAcquire(
+                            wait.session(), ++lastNumber, acknowledged(), wait.number()));
         }
         if (roll == 3) {
             SessionRecord session = any(state.sessions());

@@ -1,7 +1,7 @@
 package io.raftlock.server.simulation;
 
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SpareTokens;
 
@@ -53,7 +53,7 @@ final class SimHold {
     void renew(long token) {
         long answered = session.answeredUpTo();
         session.askForTokens(
-                new Command.RenewTokens(
+                new Request.RenewTokens(
                         session.id(),
                         session.nextNumber(),
                         answered,

@@ -4,6 +4,7 @@ import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
@@ -300,17 +301,17 @@ final class SimSession {
     }
 
     /** Asks until there is an answer, always under the same number. */
-    void ask(Command.Numbered command, Consumer<Outcome> onAnswer) {
+    void ask(Request.Numbered command, Consumer<Outcome> onAnswer) {
         askForTokens(command, done -> onAnswer.accept(done.outcome()));
     }
 
     /** As {@link #ask}, where the answer can have spare tokens. */
-    void askForTokens(Command.Numbered command, Consumer<Reply.Done> onAnswer) {
+    void askForTokens(Request.Numbered command, Consumer<Reply.Done> onAnswer) {
         unanswered.put(command.number(), onAnswer);
         send(command);
     }
 
-    private void send(Command.Numbered command) {
+    private void send(Request.Numbered command) {
         if (client.isDead() || !unanswered.containsKey(command.number())) {
             return;
         }
@@ -320,11 +321,15 @@ final class SimSession {
         long sentNanos = client.now();
         SimNode to = node();
         cluster.network.send(
-                () -> to.request(command, id, reply -> answered(command, reply, sentNanos)));
+                () ->
+                        to.request(
+                                Command.of(command),
+                                id,
+                                reply -> answered(command, reply, sentNanos)));
         retry(() -> send(command));
     }
 
-    private void answered(Command.Numbered command, Reply reply, long sentNanos) {
+    private void answered(Request.Numbered command, Reply reply, long sentNanos) {
         if (client.isDead()) {
             return;
         }

@@ -7,9 +7,9 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.ClaimState;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.SpareTokens;
@@ -177,10 +177,10 @@ final class SimThread {
         lock = chooseLock();
         long answered = session.answeredUpTo();
         number = session.nextNumber();
-        claim(new Command.Acquire(session.id(), number, answered, chance.percent(80), lock));
+        claim(new Request.Acquire(session.id(), number, answered, chance.percent(80), lock));
     }
 
-    private void claim(Command.Numbered command) {
+    private void claim(Request.Numbered command) {
         hold = new SimHold(session, new Claim(session.id(), number, lock));
         session.askForTokens(command, done -> acquireAnswered(command.number(), done));
     }
@@ -191,16 +191,16 @@ final class SimThread {
         SimLock any = chance.oneOf(session.client().locks()).at(session.client().now());
         long answered = session.answeredUpTo();
         number = session.nextNumber();
-        Command.Numbered command =
+        Request.Numbered command =
                 any.kind() == LockMode.Kind.LATCH
-                        ? new Command.CountDown(
+                        ? new Request.CountDown(
                                 session.id(),
                                 number,
                                 answered,
                                 any.name(),
                                 any.limit(),
                                 (int) chance.between(0, 3))
-                        : new Command.ResizeSemaphore(
+                        : new Request.ResizeSemaphore(
                                 session.id(),
                                 number,
                                 answered,
@@ -239,7 +239,7 @@ final class SimThread {
         long answered = session.answeredUpTo();
         number = session.nextNumber();
         claim(
-                new Command.TakeUp(
+                new Request.TakeUp(
                         session.id(), number, answered, lock, detached.token(), detached.secret()));
     }
 
@@ -366,7 +366,7 @@ final class SimThread {
         long holdMillis = chance.between(20, 2_000);
         earliestEndNanos = session.earliestEndNanos(holdMillis);
         session.ask(
-                new Command.ExtendHold(
+                new Request.ExtendHold(
                         session.id(),
                         session.nextNumber(),
                         answered,
@@ -391,9 +391,9 @@ final class SimThread {
         }
     }
 
-    private Command.Release release() {
+    private Request.Release release() {
         long answered = session.answeredUpTo();
-        return new Command.Release(
+        return new Request.Release(
                 session.id(), session.nextNumber(), answered, anyName(), owner, token);
     }
 
@@ -404,7 +404,7 @@ final class SimThread {
                 .detached(detached); // others may hear of it before the cluster does
         long answered = session.answeredUpTo();
         end(
-                new Command.DetachHold(
+                new Request.DetachHold(
                         session.id(),
                         session.nextNumber(),
                         answered,
@@ -415,7 +415,7 @@ final class SimThread {
                         detached.secret()));
     }
 
-    private void end(Command.Numbered command) {
+    private void end(Request.Numbered command) {
         boolean believed = believesToHold();
         stage = Stage.ENDING;
         long held = number;
@@ -444,7 +444,7 @@ final class SimThread {
         // cancel is answered, the request may still be on its way.
         long answered = Math.min(session.answeredUpTo(), number - 1);
         session.ask(
-                new Command.CancelAcquire(session.id(), session.nextNumber(), answered, number),
+                new Request.CancelAcquire(session.id(), session.nextNumber(), answered, number),
                 outcome -> {
                     require(outcome instanceof Outcome.Cancelled, "a cancel said %s", outcome);
                     stage = Stage.IDLE;

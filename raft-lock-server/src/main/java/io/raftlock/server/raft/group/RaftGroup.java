@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 
 import io.raftlock.protocol.MembershipChange;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.queue.InPlace;
 import io.raftlock.server.format.Formats;
@@ -312,7 +313,7 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     private boolean onlyQueues(Command command) {
-        return command instanceof Command.Acquire acquire
+        return command.request() instanceof Request.Acquire acquire
                 && state.read(machine -> machine.wouldQueue(acquire));
     }
 

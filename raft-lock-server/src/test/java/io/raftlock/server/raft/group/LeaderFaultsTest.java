@@ -3,6 +3,7 @@ package io.raftlock.server.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
 import io.raftlock.server.lock.Command;
@@ -192,25 +193,26 @@ class LeaderFaultsTest {
             this.session = session;
         }
 
-        Command.Acquire nextAcquire() {
+        Command nextAcquire() {
             return TestGroup.acquire(session, ++number, NAME);
         }
 
         void takeAndRelease() {
-            Command.Acquire acquire = nextAcquire();
-            Outcome outcome = group.perform(acquire);
+            Request.Acquire acquire = (Request.Acquire) nextAcquire().request();
+            Outcome outcome = group.perform(Command.of(acquire));
             assertThat(outcome).isInstanceOf(Outcome.Granted.class);
             long token = ((Outcome.Granted) outcome).token();
             assertThat(token).isGreaterThan(last);
             last = token;
             group.perform(
-                    new Command.Release(
-                            session,
-                            ++number,
-                            0,
-                            new LockName(NAME),
-                            acquire.lock().owner(),
-                            token));
+                    Command.of(
+                            new Request.Release(
+                                    session,
+                                    ++number,
+                                    0,
+                                    new LockName(NAME),
+                                    acquire.lock().owner(),
+                                    token)));
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
 import io.raftlock.server.format.EntryCodec;
@@ -46,8 +47,14 @@ class RaftGroupTest {
                     .isEqualTo(new Outcome.Queued(1));
             assertThat(
                             group.perform(
-                                    new Command.Release(
-                                            session, 3, 0, new LockName("a"), 1, granted.token())))
+                                    Command.of(
+                                            new Request.Release(
+                                                    session,
+                                                    3,
+                                                    0,
+                                                    new LockName("a"),
+                                                    1,
+                                                    granted.token()))))
                     .isEqualTo(new Outcome.Released());
             group.awaitEqualStates();
             assertThat(group.nodes.get(group.follower()).read(LockStateMachine::holdCount))

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.Patience;
@@ -378,13 +379,14 @@ public final class TestGroup implements AutoCloseable {
         return ((Outcome.SessionOpened) perform(open)).session();
     }
 
-    static Command.Acquire acquire(SessionId session, long number, String name) {
-        return new Command.Acquire(
-                session,
-                number,
-                0,
-                true,
-                new LockRequest(new LockName(name), number, 0, "m" + number));
+    static Command acquire(SessionId session, long number, String name) {
+        return Command.of(
+                new Request.Acquire(
+                        session,
+                        number,
+                        0,
+                        true,
+                        new LockRequest(new LockName(name), number, 0, "m" + number)));
     }
 
     // -- waiting
