@@ -159,31 +159,10 @@
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
         <exclusions>
-          <!-- Hessian would let a peer choose the classes that a node deserialises. -->
+          <!-- The module engine-queues declares those that the engine needs. -->
           <exclusion>
-            <groupId>com.alipay.sofa</groupId>
-            <artifactId>hessian</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.code.findbugs</groupId>
-            <artifactId>jsr305</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.guava</groupId>
-            <artifactId>guava</artifactId>
-          </exclusion>
-          <!-- The module engine-queues has what the engine uses of it. -->
-          <exclusion>
-            <groupId>com.lmax</groupId>
-            <artifactId>disruptor</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-all</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>net.java.dev.jna</groupId>
-            <artifactId>jna</artifactId>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -306,6 +285,10 @@
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
           </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>

@@ -8,12 +8,74 @@
   </parent>
   <artifactId>raft-lock-engine-queues</artifactId>
   <name>raft-lock-engine-queues</name>
-  <description>The queues between the steps of the Raft engine, in place of com.lmax:disruptor.</description>
+  <description>The Raft engine, SOFAJRaft, with queues of its own in place of com.lmax:disruptor.</description>
   <properties>
     <module.name>io.raftlock.queue</module.name>
     <public.api>io/raftlock/queue/*.java</public.api>
   </properties>
   <dependencies>
+    <!-- Programs get it inside this jar, and not as a dependency. -->
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- What the engine needs. Compare with the pom of jraft-core after an upgrade. -->
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>bolt</artifactId>
+      <version>1.6.12</version>
+      <exclusions>
+        <!-- Hessian would let a peer choose the classes that a node deserialises. -->
+        <exclusion>
+          <groupId>com.alipay.sofa</groupId>
+          <artifactId>hessian</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-all</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>2.20.0</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-lang3</artifactId>
+      <version>3.18.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jctools</groupId>
+      <artifactId>jctools-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>6.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -30,4 +92,67 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a second build would shade the jar that the first one has shaded. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Leaves the package com.lmax.disruptor to the real library, which a program may have. -->
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>com.alipay.sofa:jraft-core</include>
+                </includes>
+              </artifactSet>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <artifact>com.alipay.sofa:jraft-core</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>*.proto</exclude>
+                    <exclude>gen.sh</exclude>
+                    <!-- The server provides these two services. -->
+                    <exclude>META-INF/services/*.RaftRpcFactory</exclude>
+                    <exclude>META-INF/services/*.RaftTimerFactory</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>com.lmax.disruptor</pattern>
+                  <shadedPattern>io.raftlock.queue.disruptor</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <!-- The engine uses them, and the analysis does not look at it. -->
+              <ignoredUnusedDeclaredDependencies combine.self="override">
+                <d>*:*</d>
+              </ignoredUnusedDeclaredDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

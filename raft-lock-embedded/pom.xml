@@ -131,11 +131,10 @@
               <!-- For metrics in another form than text. -->
               <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>
               <!-- RocksDB's native libraries for machines that programs seldom run on are 50 MB. -->
-              <excludes>META-INF/maven/**,META-INF/native-image/**,META-INF/versions/**,META-INF/*.*,META-INF/LICENSE,META-INF/NOTICE,LICENSE,*.proto,gen.sh,**/module-info.class,*linux32*,*ppc64le*,*riscv64*,*s390x*</excludes>
+              <excludes>META-INF/maven/**,META-INF/native-image/**,META-INF/versions/**,META-INF/*.*,META-INF/LICENSE,META-INF/NOTICE,LICENSE,*.proto,**/module-info.class,*linux32*,*ppc64le*,*riscv64*,*s390x*</excludes>
             </configuration>
           </execution>
           <execution>
-            <!-- After the libraries, since it replaces some of the engine's services. -->
             <id>node</id>
             <goals>
               <goal>unpack-dependencies</goal>

@@ -15,10 +15,6 @@
   </properties>
   <dependencies>
     <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -55,6 +51,13 @@
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-engine-queues</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <!-- For IDEs and for builds that stop before "package", when engine-queues has no jar yet. -->
+    <!-- It must follow engine-queues, whose rewritten copy has to come first on the class path. -->
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-core</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.jctools</groupId>
@@ -189,6 +192,14 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <ignoredUnusedDeclaredDependencies combine.children="append">
+                <d>com.alipay.sofa:jraft-core</d>
+              </ignoredUnusedDeclaredDependencies>
+            </configuration>
+          </execution>
           <execution>
             <id>lib</id>
             <goals>

@@ -98,7 +98,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.1</version>
         <executions>
           <execution>
             <!-- Adds every class of the server that this module refers to, directly or not. -->

@@ -5,5 +5,11 @@
   <version>1</version>
   <dependencies>
     {{docs/embedded.md xml}}
+    <!-- The program's own, which the node must neither use nor hide. -->
+    <dependency>
+      <groupId>com.lmax</groupId>
+      <artifactId>disruptor</artifactId>
+      <version>3.4.4</version>
+    </dependency>
   </dependencies>
 </project>

@@ -9,5 +9,11 @@
       <artifactId>raft-lock-server</artifactId>
       <version>{{version}}</version>
     </dependency>
+    <!-- The program's own, which the node must neither use nor hide. -->
+    <dependency>
+      <groupId>com.lmax</groupId>
+      <artifactId>disruptor</artifactId>
+      <version>3.4.4</version>
+    </dependency>
   </dependencies>
 </project>

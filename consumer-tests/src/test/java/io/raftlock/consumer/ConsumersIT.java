@@ -24,11 +24,14 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /** The examples of the manual, in projects that have only the published jars and poms. */
 class ConsumersIT {
@@ -154,6 +157,33 @@ class ConsumersIT {
         runInShell(replace);
         n2.start();
         runInShell(check);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeAndTheRealDisruptorWorkInEitherOrderOfTheClassPath(boolean isReversed)
+            throws IOException {
+        List<Path> jars = new ArrayList<>(projects.jars("server"));
+        if (isReversed) {
+            Collections.reverse(jars);
+        }
+        projects.compile("server");
+        ServerProcess program = program("server", jars, "reversed-" + isReversed);
+        program.start();
+        Projects.awaitOutput(program, "handled the token: true");
+    }
+
+    @Test
+    void noJarHasClassesInThePackageOfTheDisruptor() throws IOException {
+        for (String artifact : Release.publishedModules().keySet()) {
+            if (!artifact.equals("raft-lock-bom")) {
+                try (ZipFile jar = new ZipFile(release.file(artifact, "jar").toFile())) {
+                    assertThat(jar.stream().map(ZipEntry::getName))
+                            .as(artifact)
+                            .noneMatch(name -> name.contains("com/lmax/"));
+                }
+            }
+        }
     }
 
     /** Runs commands in a shell in which {@code raft-lock} is the published command line. */

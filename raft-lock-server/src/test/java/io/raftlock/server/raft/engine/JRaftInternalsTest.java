@@ -78,7 +78,7 @@ class JRaftInternalsTest {
     /** The module engine-queues gives a thread of its own to the queue with this strategy. */
     @Test
     void onlyTheQueueOfTheLogWaitsWithATimeout() throws IOException {
-        String strategy = "com/lmax/disruptor/TimeoutBlockingWaitStrategy";
+        String strategy = "/disruptor/TimeoutBlockingWaitStrategy";
         assertThat(constants(LogManagerImpl.class)).contains(strategy);
         for (Class<?> other :
                 new Class<?>[] {NodeImpl.class, FSMCallerImpl.class, ReadOnlyServiceImpl.class}) {
