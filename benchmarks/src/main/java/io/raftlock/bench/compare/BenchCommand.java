@@ -3,7 +3,7 @@ package io.raftlock.bench.compare;
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.Cell.Mode;
 import io.raftlock.bench.peer.PeerSystem;
-import io.raftlock.bench.plot.BarChart;
+import io.raftlock.bench.plot.Chart;
 import io.raftlock.bench.server.Recipes;
 
 import picocli.CommandLine;
@@ -166,7 +166,7 @@ public final class BenchCommand implements Callable<Integer> {
         Files.writeString(results, tables);
         Files.writeString(
                 own.resolve("rates.svg"),
-                BarChart.svg("Cycles a second", groups(new Medians(figures.rows()), there, cells)));
+                Chart.bars("Cycles a second", groups(new Medians(figures.rows()), there, cells)));
         System.out.printf("%n%s%s%n", tables, results);
         if (figures.missing().isEmpty()) {
             return 0;
@@ -182,24 +182,24 @@ public final class BenchCommand implements Callable<Integer> {
         return FAILED;
     }
 
-    private static List<BarChart.Group> groups(
+    private static List<Chart.Group> groups(
             Medians medians, List<PeerSystem> systems, List<Cell> cells) {
-        List<BarChart.Group> groups = new ArrayList<>();
+        List<Chart.Group> groups = new ArrayList<>();
         for (Cell cell : cells) {
-            List<BarChart.Bar> bars = new ArrayList<>();
+            List<Chart.Row> bars = new ArrayList<>();
             for (PeerSystem system : systems) {
                 OptionalDouble rate = medians.rate(system, cell);
                 rate.ifPresent(
                         value ->
                                 bars.add(
-                                        new BarChart.Bar(
+                                        new Chart.Row(
                                                 system.label(),
-                                                value,
+                                                List.of(value),
                                                 system == PeerSystem.RAFT_LOCK)));
             }
             if (cell.mode() != Mode.OPEN) {
                 groups.add(
-                        new BarChart.Group(
+                        new Chart.Group(
                                 String.format(
                                         Locale.ROOT,
                                         "%s, callers: %d%s",

@@ -2,7 +2,7 @@ package io.raftlock.bench.failover;
 
 import io.raftlock.bench.load.MarkdownTable;
 import io.raftlock.bench.peer.PeerSystem;
-import io.raftlock.bench.plot.DotChart;
+import io.raftlock.bench.plot.Chart;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ final class FailoverReport {
         Files.writeString(folder.resolve("results.md"), table());
         Files.writeString(
                 folder.resolve("outages.svg"),
-                DotChart.svg(
+                Chart.dots(
                         "Seconds without a lock when the leader fails, a dot for each run",
                         groups()));
     }
@@ -43,19 +43,19 @@ final class FailoverReport {
         return table.text();
     }
 
-    private List<DotChart.Group> groups() {
+    private List<Chart.Group> groups() {
         return Arrays.stream(Fault.values())
-                .map(fault -> new DotChart.Group(fault.label(), rows(fault)))
+                .map(fault -> new Chart.Group(fault.label(), rows(fault)))
                 .filter(group -> !group.rows().isEmpty())
                 .toList();
     }
 
-    private List<DotChart.Row> rows(Fault fault) {
+    private List<Chart.Row> rows(Fault fault) {
         return all.stream()
                 .filter(each -> each.fault() == fault)
                 .map(
                         each ->
-                                new DotChart.Row(
+                                new Chart.Row(
                                         each.system().label(),
                                         each.seconds(),
                                         each.system() == PeerSystem.RAFT_LOCK))

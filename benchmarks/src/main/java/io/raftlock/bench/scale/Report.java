@@ -1,7 +1,7 @@
 package io.raftlock.bench.scale;
 
 import io.raftlock.bench.load.MarkdownTable;
-import io.raftlock.bench.plot.BarChart;
+import io.raftlock.bench.plot.Chart;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,28 +65,28 @@ final class Report {
         List<String> rows = new ArrayList<>(List.of(Figure.csvHead()));
         figures.forEach(figure -> rows.add(figure.csv()));
         Files.write(folder.resolve("rows.csv"), rows);
-        List<BarChart.Group> growth = growth();
+        List<Chart.Group> growth = growth();
         if (!growth.isEmpty()) {
             Files.writeString(
                     folder.resolve("growth.svg"),
-                    BarChart.svg("Acquire and release: " + GrowthScenario.RATE, growth));
+                    Chart.bars("Acquire and release: " + GrowthScenario.RATE, growth));
         }
     }
 
-    private List<BarChart.Group> growth() {
-        Map<String, List<BarChart.Bar>> bars = new LinkedHashMap<>();
+    private List<Chart.Group> growth() {
+        Map<String, List<Chart.Row>> bars = new LinkedHashMap<>();
         for (Figure figure : figures) {
             if (figure.what().equals(GrowthScenario.RATE)) {
                 bars.computeIfAbsent(figure.scenario(), scenario -> new ArrayList<>())
                         .add(
-                                new BarChart.Bar(
+                                new Chart.Row(
                                         "beside " + Figure.text((double) figure.size()),
-                                        figure.value(),
+                                        List.of(figure.value()),
                                         true));
             }
         }
         return bars.entrySet().stream()
-                .map(each -> new BarChart.Group(each.getKey(), each.getValue()))
+                .map(each -> new Chart.Group(each.getKey(), each.getValue()))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.raftlock.chaos.checker.Violation;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.harness.plot.Markup;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,7 +64,7 @@ final class FindingTimeline {
     }
 
     /** Adds a table, or nothing if neither the finding nor its calls have a time. */
-    static void add(Html page, RunHistory history, Violation finding) {
+    static void add(Markup page, RunHistory history, Violation finding) {
         FindingTimeline timeline = new FindingTimeline(history, finding);
         if (finding.hasTime()) {
             timeline.write(page, finding.atNanos());
@@ -75,7 +76,7 @@ final class FindingTimeline {
         }
     }
 
-    private void write(Html page, long atNanos) {
+    private void write(Markup page, long atNanos) {
         history.operations().stream()
                 .filter(call -> locks.contains(call.lock()))
                 .forEach(this::call);
@@ -139,7 +140,7 @@ final class FindingTimeline {
         rows.add(new Row(event.getClass().getSimpleName(), fields, false, List.of(bar)));
     }
 
-    private void write(Html page, Row row, TimeAxis axis) {
+    private void write(Markup page, Row row, TimeAxis axis) {
         TimeAxis run = new TimeAxis(history.startNanos(), history.endNanos());
         page.open("tr", "class", row.isNamed ? "named" : "");
         page.leaf("td", run.moment(row.fromNanos())).leaf("td", row.who).leaf("td", row.what);

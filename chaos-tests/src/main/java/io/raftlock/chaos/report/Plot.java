@@ -7,6 +7,7 @@ import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.schedule.FaultKind;
+import io.raftlock.harness.plot.Svg;
 
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,7 +48,7 @@ final class Plot {
 
     private final RunHistory history;
     private final TimeAxis time;
-    private final Html svg = new Html();
+    private final Svg svg = new Svg();
     private int top;
 
     private Plot(RunHistory history) {
@@ -79,17 +80,12 @@ final class Plot {
                 .limit(MOST_FINDINGS)
                 .forEach(finding -> line("finding", finding.atNanos(), 0, finding.what()));
         ticks();
-        Html picture = new Html();
-        picture.open(
-                "svg",
-                "xmlns",
-                "http://www.w3.org/2000/svg",
-                "viewBox",
-                "0 0 %d %d".formatted(WIDTH, top + ROW_HEIGHT));
+        Svg picture = new Svg();
         for (FaultInterval fault : history.faults()) {
             bar(picture, "behind " + category(fault), fault, panels, nodesTop - panels - GAP);
         }
-        return picture.raw(svg).close().toString();
+        picture.add(svg);
+        return picture.markup(WIDTH, top + ROW_HEIGHT);
     }
 
     private double x(long atNanos) {
@@ -107,7 +103,7 @@ final class Plot {
             double to = i + 1 < phases.size() ? x(phases.get(i + 1).atNanos()) : LEFT + LENGTH;
             String name = phases.get(i).phase().name();
             if (name.length() * CHARACTER_WIDTH < to - from) {
-                text("", from + 4, TEXT_BASE, name);
+                svg.text("", from + 4, TEXT_BASE, name);
             }
         }
         top += ROW_HEIGHT;
@@ -129,7 +125,7 @@ final class Plot {
             int y = top + row * ROW_HEIGHT;
             bar(svg, category(fault), fault, y, BAR_HEIGHT);
             if (freeFrom[row] <= labelFrom) {
-                text("", labelFrom + 2, y + TEXT_BASE, label);
+                svg.text("", labelFrom + 2, y + TEXT_BASE, label);
                 freeFrom[row] = Math.max(x(fault.endedNanos()), labelFrom + labelWidth) + 2;
             }
             rows = Math.max(rows, row + 1);
@@ -168,9 +164,9 @@ final class Plot {
                                                     bottom - (power(call) - low) * perPower))
                             .distinct()
                             .collect(Collectors.joining());
-            svg.leaf("path", "", "class", "points " + style(result), "d", points);
+            svg.path("points " + style(result), points);
         }
-        text("", LEFT + 6.0, top + TEXT_BASE, "time to acquire a lock, by when the call began");
+        svg.text("", LEFT + 6.0, top + TEXT_BASE, "time to acquire a lock, by when the call began");
         top = bottom + GAP;
     }
 
@@ -197,7 +193,7 @@ final class Plot {
         }
         double perSecond = 1e9 / bucketNanos;
         double highest =
-                TimeAxis.roundUp(Math.max(1, Arrays.stream(counts).max().orElse(0) * perSecond));
+                Svg.roundUp(Math.max(1, Arrays.stream(counts).max().orElse(0) * perSecond));
         int bottom = top + height;
         StringBuilder area = new StringBuilder("M" + LEFT + " " + bottom);
         for (int i = 0; i < counts.length; i++) {
@@ -207,20 +203,20 @@ final class Plot {
         }
         scale(top, "" + Math.round(highest));
         scale(bottom, "0");
-        svg.leaf("path", "", "class", style(result), "d", area.append("V" + bottom + "Z"));
-        text("", LEFT + 6.0, top + TEXT_BASE, result + " answers a second");
+        svg.path(style(result), area.append("V" + bottom + "Z"));
+        svg.text("", LEFT + 6.0, top + TEXT_BASE, result + " answers a second");
         top = bottom + GAP;
     }
 
     private void scale(double y, String label) {
-        svg.leaf("path", "", "class", "grid", "d", "M" + LEFT + " " + Math.round(y) + "h" + LENGTH);
-        text("end", LEFT - 8.0, y + 4, label);
+        svg.path("grid", "M" + LEFT + " " + Math.round(y) + "h" + LENGTH);
+        svg.text("end", LEFT - 8.0, y + 4, label);
     }
 
     /** Draws a row for each node, with thin bars for the faults that target it. */
     private void nodes(List<NodeState> states) {
         for (String node : states.stream().map(NodeState::node).distinct().sorted().toList()) {
-            text("end", LEFT - 8.0, top + TEXT_BASE, node);
+            svg.text("end", LEFT - 8.0, top + TEXT_BASE, node);
             for (NodeState state : states) {
                 if (state.node().equals(node)) {
                     state(state);
@@ -242,9 +238,9 @@ final class Plot {
         String what = style.equals("leads") ? "leads " + term : style;
         double from = x(state.fromNanos());
         double width = x(state.toNanos()) - from;
-        rectangle(svg, style, from, top, width, BAR_HEIGHT, state.node() + " " + what);
+        svg.rectangle(style, from, top, width, BAR_HEIGHT, state.node() + " " + what);
         if (style.equals("leads") && term.length() * CHARACTER_WIDTH < width) {
-            text("white", from + 3, top + TEXT_BASE, term);
+            svg.text("white", from + 3, top + TEXT_BASE, term);
         }
     }
 
@@ -262,48 +258,22 @@ final class Plot {
     }
 
     private void ticks() {
-        double step = TimeAxis.roundUp(Math.max(0.01, time.seconds() / TICKS));
+        double step = Svg.roundUp(Math.max(0.01, time.seconds() / TICKS));
         for (int i = 0; i * step <= time.seconds(); i++) {
             double x = x(time.fromNanos() + (long) (i * step * 1e9));
             String seconds = step < 1 ? "" + (float) (i * step) : "" + Math.round(i * step);
-            text("middle", x, top + TEXT_BASE, seconds + " s");
+            svg.text("middle", x, top + TEXT_BASE, seconds + " s");
         }
     }
 
-    private void bar(Html to, String style, FaultInterval fault, int y, int height) {
+    private void bar(Svg to, String style, FaultInterval fault, int y, int height) {
         double from = x(fault.beganNanos());
         double width = Math.max(2, x(fault.endedNanos()) - from);
-        rectangle(to, style, from, y, width, height, fault + ": " + fault.proof());
+        to.rectangle(style, from, y, width, height, fault + ": " + fault.proof());
     }
 
     /** Draws a vertical line down to the last node. */
     private void line(String style, long atNanos, int from, String title) {
-        String path = "M" + Math.round(x(atNanos)) + " " + from + "V" + top;
-        svg.open("path", "class", "line " + style, "d", path).leaf("title", title).close();
-    }
-
-    private static void rectangle(
-            Html to, String style, double x, int y, double width, int height, String title) {
-        to.open(
-                "rect",
-                "class",
-                style,
-                "x",
-                tenths(x),
-                "y",
-                y,
-                "width",
-                tenths(width),
-                "height",
-                height);
-        to.leaf("title", title).close();
-    }
-
-    private void text(String style, double x, double y, String text) {
-        svg.leaf("text", text, "class", style, "x", tenths(x), "y", Math.round(y));
-    }
-
-    private static double tenths(double pixels) {
-        return Math.round(pixels * 10) / 10.0;
+        svg.verticalLine("line " + style, x(atNanos), from, top, title);
     }
 }

@@ -9,6 +9,7 @@ import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.schedule.FaultCategory;
+import io.raftlock.harness.plot.Markup;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,7 @@ public final class Report {
     /** Findings of one check that have a timeline. The others have only their text. */
     private static final int MOST_TIMELINES = 5;
 
-    private final Html page = new Html();
+    private final Markup page = new Markup();
     private final Evidence evidence;
     private final RunHistory history;
     private final Judgement judgement;

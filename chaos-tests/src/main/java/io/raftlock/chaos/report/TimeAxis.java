@@ -32,10 +32,4 @@ record TimeAxis(long fromNanos, long toNanos) {
                 ? String.format(Locale.ROOT, "%.1f ms", nanos / 1e6)
                 : String.format(Locale.ROOT, "%.2f s", nanos / NANOS_PER_SECOND);
     }
-
-    /** Returns the smallest of 1, 2, 5, 10, 20, 50 and so on that is not below the value. */
-    static double roundUp(double value) {
-        double unit = Math.pow(10, Math.floor(Math.log10(value)));
-        return unit * (value <= unit ? 1 : value <= 2 * unit ? 2 : value <= 5 * unit ? 5 : 10);
-    }
 }

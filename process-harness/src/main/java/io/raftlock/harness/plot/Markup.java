@@ -1,10 +1,10 @@
-package io.raftlock.chaos.report;
+package io.raftlock.harness.plot;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Builds markup that is valid HTML and XML. Escapes all text and all values of attributes. */
-final class Html {
+public final class Markup {
     private final StringBuilder markup = new StringBuilder();
     private final Deque<String> open = new ArrayDeque<>();
 
@@ -13,7 +13,7 @@ final class Html {
      *
      * @param attributes names and values in turn
      */
-    Html open(String tag, Object... attributes) {
+    public Markup open(String tag, Object... attributes) {
         markup.append('<').append(tag);
         for (int i = 0; i < attributes.length; i += 2) {
             markup.append(' ').append(attributes[i]).append("=\"");
@@ -24,16 +24,16 @@ final class Html {
     }
 
     /** Closes the innermost open element. */
-    Html close() {
+    public Markup close() {
         return raw("</" + open.pop() + ">\n");
     }
 
     /** Adds an element that contains only text. */
-    Html leaf(String tag, Object text, Object... attributes) {
+    public Markup leaf(String tag, Object text, Object... attributes) {
         return open(tag, attributes).text(text).close();
     }
 
-    Html text(Object text) {
+    public Markup text(Object text) {
         // XML cannot represent control characters and unpaired surrogates, not even escaped.
         return raw(
                 text.toString()
@@ -45,7 +45,7 @@ final class Html {
     }
 
     /** Adds markup as it is. */
-    Html raw(Object trusted) {
+    public Markup raw(Object trusted) {
         markup.append(trusted);
         return this;
     }
