@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import static io.raftlock.protocol.ProtocolLimits.MAX_ADDRESS_BYTES;
+import static io.raftlock.protocol.WireCodec.WIRE;
 
 import io.netty.buffer.ByteBuf;
 
@@ -49,7 +50,7 @@ record OptionalFields(
     }
 
     static void writeLogin(ByteBuf out, Login login) {
-        append(out, 2, () -> UserCodec.write(out, login));
+        append(out, 2, () -> WIRE.write(out, login));
     }
 
     static void writeMembers(ByteBuf out, ClientAddresses members) {
@@ -58,10 +59,11 @@ record OptionalFields(
                 1,
                 () -> {
                     out.writeLong(members.version());
-                    FieldCodec.writeList(
+                    WIRE.writeList(
                             out,
                             members.addresses(),
-                            address -> FieldCodec.writeText(out, address, MAX_ADDRESS_BYTES));
+                            (list, address) ->
+                                    WireCodec.writeText(list, address, MAX_ADDRESS_BYTES));
                 });
     }
 
@@ -116,7 +118,7 @@ record OptionalFields(
         if (field2 == null || !(request instanceof Request.Hello hello)) {
             return field3 == null ? request : RecallCodec.readField(field3, request);
         }
-        Login login = UserCodec.readLogin(field2);
+        Login login = WIRE.read(field2, Login.class);
         requireEnd(field2);
         return new Request.Hello(hello.minVersion(), hello.maxVersion(), login);
     }
@@ -130,10 +132,8 @@ record OptionalFields(
         ClientAddresses members =
                 new ClientAddresses(
                         version,
-                        FieldCodec.readList(
-                                field1,
-                                Short.BYTES,
-                                address -> FieldCodec.readText(address, MAX_ADDRESS_BYTES)));
+                        WIRE.readList(
+                                field1, address -> WireCodec.readText(address, MAX_ADDRESS_BYTES)));
         requireEnd(field1);
         return members;
     }

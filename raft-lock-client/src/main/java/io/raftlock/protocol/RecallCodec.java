@@ -1,59 +1,16 @@
 package io.raftlock.protocol;
 
-import static io.raftlock.protocol.FieldCodec.readText;
-import static io.raftlock.protocol.FieldCodec.writeText;
+import static io.raftlock.protocol.WireCodec.WIRE;
 
 import io.netty.buffer.ByteBuf;
 
 import java.util.List;
 
-/**
- * Encodes and decodes what concerns cached locks and recalls: their own messages, and optional
- * field 3 of others.
- */
+/** Optional field 3, which adds to a message what concerns cached locks and recalls. */
 final class RecallCodec {
     static final int FIELD = 3;
 
     private RecallCodec() {}
-
-    static void write(ByteBuf out, Request.RenewTokens request) {
-        out.writeLong(request.session().value());
-        out.writeLong(request.number());
-        out.writeLong(request.answeredUpTo());
-        LockCodec.writeName(out, request.name());
-        out.writeLong(request.owner());
-        out.writeLong(request.token());
-    }
-
-    static Request.RenewTokens readRenewTokens(ByteBuf in) {
-        return new Request.RenewTokens(
-                MessageCodec.readSession(in),
-                in.readLong(),
-                in.readLong(),
-                FieldCodec.readName(in),
-                in.readLong(),
-                in.readLong());
-    }
-
-    static void write(ByteBuf out, Request.InUse request) {
-        out.writeLong(request.session().value());
-        LockCodec.writeName(out, request.name());
-    }
-
-    static Request.InUse readInUse(ByteBuf in) {
-        return new Request.InUse(MessageCodec.readSession(in), FieldCodec.readName(in));
-    }
-
-    static void write(ByteBuf out, Response.Recall recall) {
-        out.writeLong(recall.number());
-        out.writeLong(recall.token());
-        out.writeLong(recall.graceMillis());
-        writeText(out, recall.reason());
-    }
-
-    static Response.Recall readRecall(ByteBuf in) {
-        return new Response.Recall(in.readLong(), in.readLong(), in.readLong(), readText(in));
-    }
 
     /** Appends the field if the request has anything for it. */
     static void writeField(ByteBuf out, Request request) {
@@ -62,7 +19,11 @@ final class RecallCodec {
             OptionalFields.append(
                     out,
                     FIELD,
-                    () -> FieldCodec.writeLongs(out.writeBoolean(terms.isCached()), terms.inUse()));
+                    () ->
+                            WIRE.writeList(
+                                    out.writeBoolean(terms.isCached()),
+                                    terms.inUse(),
+                                    ByteBuf::writeLong));
         }
     }
 
@@ -72,7 +33,7 @@ final class RecallCodec {
             return request;
         }
         boolean isCached = in.readBoolean();
-        List<Long> inUse = FieldCodec.readList(in, Long.BYTES, ByteBuf::readLong);
+        List<Long> inUse = WIRE.readList(in, ByteBuf::readLong);
         if (inUse.size() > ProtocolLimits.MAX_HOLDS_IN_USE) {
             throw new ProtocolException(inUse.size() + " holds in use");
         }
@@ -94,9 +55,7 @@ final class RecallCodec {
                     () -> out.writeLong(grant.firstSpare()).writeInt(grant.spareTokens()));
         } else if (response instanceof Response.KeptAlive kept && !kept.recalled().isEmpty()) {
             OptionalFields.append(
-                    out,
-                    FIELD,
-                    () -> FieldCodec.writeList(out, kept.recalled(), recall -> write(out, recall)));
+                    out, FIELD, () -> WIRE.writeList(out, kept.recalled(), WIRE::write));
         } else if (response instanceof Response.LockHeld held && held.isCached()) {
             OptionalFields.append(out, FIELD, () -> out.writeLong(held.lastToken()));
         } else if (response instanceof Response.LockDetails lock
@@ -125,7 +84,7 @@ final class RecallCodec {
                     kept.clockMillis(),
                     kept.grants(),
                     kept.gone(),
-                    FieldCodec.readList(in, Long.BYTES, RecallCodec::readRecall));
+                    WIRE.readList(in, each -> WIRE.read(each, Response.Recall.class)));
         }
         if (response instanceof Response.LockHeld held) {
             return new Response.LockHeld(

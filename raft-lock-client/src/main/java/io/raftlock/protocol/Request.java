@@ -1,5 +1,7 @@
 package io.raftlock.protocol;
 
+import io.raftlock.codec.KindTable;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -21,11 +23,6 @@ public sealed interface Request {
         public Hello(int minVersion, int maxVersion) {
             this(minVersion, maxVersion, null);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.HELLO;
-        }
     }
 
     /**
@@ -33,33 +30,18 @@ public sealed interface Request {
      * opened first.
      */
     record OpenSession(SessionSecret secret, long ttlMillis, ClientMetadata metadata)
-            implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.OPEN_SESSION;
-        }
-    }
+            implements Request {}
 
     /**
      * Attaches this connection to the session: from now on it speaks for the session and receives
      * its pushes.
      */
-    record Attach(SessionId session, SessionSecret secret) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.ATTACH;
-        }
-    }
+    record Attach(SessionId session, SessionSecret secret) implements Request {}
 
     /**
      * Ends the session with all its holds and waits. Needs no attached connection and no number.
      */
-    record CloseSession(SessionId session, SessionSecret secret) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.CLOSE_SESSION;
-        }
-    }
+    record CloseSession(SessionId session, SessionSecret secret) implements Request {}
 
     /**
      * Keeps the session alive, and asks what has become of acquires that were still queued as far
@@ -68,11 +50,6 @@ public sealed interface Request {
     record KeepAlive(SessionId session, List<Long> pending) implements Request {
         public KeepAlive {
             pending = List.copyOf(pending);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.KEEP_ALIVE;
         }
     }
 
@@ -107,11 +84,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.CANCEL_ACQUIRE;
-        }
     }
 
     /** Releases the hold of that lock that was granted with that token. */
@@ -126,11 +98,6 @@ public sealed interface Request {
         @Override
         public Operation operation() {
             return Operation.RELEASE;
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.RELEASE;
         }
     }
 
@@ -151,11 +118,6 @@ public sealed interface Request {
         @Override
         public Operation operation() {
             return Operation.EXTEND_HOLD;
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.EXTEND_HOLD;
         }
     }
 
@@ -180,11 +142,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.DETACH_HOLD;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.DETACH_HOLD;
-        }
     }
 
     /**
@@ -205,11 +162,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.TAKE_UP;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.TAKE_UP;
-        }
     }
 
     /**
@@ -223,11 +175,6 @@ public sealed interface Request {
         @Override
         public Operation operation() {
             return Operation.RESIZE;
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.RESIZE_SEMAPHORE;
         }
     }
 
@@ -245,64 +192,29 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.COUNT_DOWN;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.COUNT_DOWN;
-        }
     }
 
     /** Asks for all holders of a lock and for those that wait. Since version 2. */
-    record DescribeLock(LockName name) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_LOCK;
-        }
-    }
+    record DescribeLock(LockName name) implements Request {}
 
     /** Asks any node for its status. */
-    record Status() implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.STATUS;
-        }
-    }
+    record Status() implements Request {}
 
     /** Asks for the holder of a lock. Needs no session. */
-    record Describe(LockName name) implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE;
-        }
-    }
+    record Describe(LockName name) implements Request {}
 
     /** Asks any node for the members in its log. Since version 2. */
-    record Members() implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERS;
-        }
-    }
+    record Members() implements Request {}
 
     /**
      * Asks the leader to change the members of the cluster. Since version 2.
      *
      * @param secret the nodes' {@code admin-secret}
      */
-    record ChangeMembership(String secret, MembershipChange change) implements Administrative {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_MEMBERSHIP;
-        }
-    }
+    record ChangeMembership(String secret, MembershipChange change) implements Administrative {}
 
     /** Asks any node for the members that it knows, with all their addresses. Since version 2. */
-    record DescribeMembership() implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_MEMBERSHIP;
-        }
-    }
+    record DescribeMembership() implements Request {}
 
     /**
      * Asks the leader for a part of a backup. Since version 2.
@@ -311,24 +223,14 @@ public sealed interface Request {
      * @param backup as the first part named it, or 0 to make a new one
      * @param offset of the first byte wanted
      */
-    record ReadBackup(String secret, long backup, long offset) implements Administrative {
-        @Override
-        public Kind kind() {
-            return Kind.READ_BACKUP;
-        }
-    }
+    record ReadBackup(String secret, long backup, long offset) implements Administrative {}
 
     /**
      * Asks the leader to change a user. Can be repeated. Since version 2.
      *
      * @param secret the nodes' {@code admin-secret}, or empty
      */
-    record ChangeUser(String secret, UserChange change) implements Administrative {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_USER;
-        }
-    }
+    record ChangeUser(String secret, UserChange change) implements Administrative {}
 
     /**
      * Asks the leader for the users, in the order of their names. Since version 2.
@@ -336,12 +238,7 @@ public sealed interface Request {
      * @param secret the nodes' {@code admin-secret}, or empty
      * @param after the last name that the client has, or empty
      */
-    record ListUsers(String secret, String after) implements Administrative {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_USERS;
-        }
-    }
+    record ListUsers(String secret, String after) implements Administrative {}
 
     /**
      * Asks for new spare tokens of a cached lock. Since version 2.
@@ -360,21 +257,10 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.RENEW_TOKENS;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.RENEW_TOKENS;
-        }
     }
 
     /** Answers a recall: the cached lock is in use, and is released afterwards. Since version 2. */
-    record InUse(SessionId session, LockName name) implements Request {
-
-        @Override
-        public Kind kind() {
-            return Kind.IN_USE;
-        }
-    }
+    record InUse(SessionId session, LockName name) implements Request {}
 
     /**
      * Asks for a page of the locks in use, the oldest first. Since version 2.
@@ -382,13 +268,7 @@ public sealed interface Request {
      * @param cursor from the page before, or empty
      * @param most locks on the page, from 1 on
      */
-    record ListLocks(String secret, String prefix, String cursor, int most) implements Inspection {
-
-        @Override
-        public Kind kind() {
-            return Kind.LIST_LOCKS;
-        }
-    }
+    record ListLocks(String secret, String prefix, String cursor, int most) implements Inspection {}
 
     /**
      * Asks for a page of the sessions, the oldest first. Since version 2.
@@ -396,42 +276,18 @@ public sealed interface Request {
      * @param cursor from the page before, or empty
      * @param most sessions on the page, from 1 on
      */
-    record ListSessions(String secret, String cursor, int most) implements Inspection {
-
-        @Override
-        public Kind kind() {
-            return Kind.LIST_SESSIONS;
-        }
-    }
+    record ListSessions(String secret, String cursor, int most) implements Inspection {}
 
     /** Asks who waits for whom. Since version 2. */
-    record DescribeWaits(String secret, String prefix) implements Inspection {
-
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_WAITS;
-        }
-    }
+    record DescribeWaits(String secret, String prefix) implements Inspection {}
 
     /**
      * Like {@link DescribeLock}, for callers who may have the secret and no user. Since version 2.
      */
-    record InspectLock(String secret, LockName name) implements Inspection {
-
-        @Override
-        public Kind kind() {
-            return Kind.INSPECT_LOCK;
-        }
-    }
+    record InspectLock(String secret, LockName name) implements Inspection {}
 
     /** Asks who the caller is and what it may do. The answer has one user. Since version 2. */
-    record DescribeCaller(String secret) implements Inspection {
-
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_CALLER;
-        }
-    }
+    record DescribeCaller(String secret) implements Inspection {}
 
     /**
      * Takes a lock from its holders, who are told first. The right to free it is enough. Since
@@ -442,47 +298,24 @@ public sealed interface Request {
      * @param reason for them and the audit log
      */
     record ForceRelease(String secret, LockName name, long token, long graceMillis, String reason)
-            implements Administrative {
-
-        @Override
-        public Kind kind() {
-            return Kind.FORCE_RELEASE;
-        }
-    }
+            implements Administrative {}
 
     /**
      * Ends the session of another client at once. Since version 2.
      *
      * @param reason for the audit log
      */
-    record EndSession(String secret, SessionId session, String reason) implements Administrative {
-
-        @Override
-        public Kind kind() {
-            return Kind.END_SESSION;
-        }
-    }
+    record EndSession(String secret, SessionId session, String reason) implements Administrative {}
 
     /**
      * Asks the leader to transfer leadership. Answered when its successor leads. Since version 2.
      *
      * @param memberId of its successor, or empty for any
      */
-    record TransferLeadership(String secret, String memberId) implements Administrative {
-
-        @Override
-        public Kind kind() {
-            return Kind.TRANSFER_LEADERSHIP;
-        }
-    }
+    record TransferLeadership(String secret, String memberId) implements Administrative {}
 
     /** Sets or removes a quota. Can be repeated. Since version 2. */
     record SetQuota(String secret, Quota quota) implements Administrative {
-
-        @Override
-        public Kind kind() {
-            return Kind.SET_QUOTA;
-        }
 
         @Override
         public int requiredVersion() {
@@ -495,22 +328,10 @@ public sealed interface Request {
      *
      * @param skip how many the client has
      */
-    record ListQuotas(String secret, int skip) implements Administrative {
-
-        @Override
-        public Kind kind() {
-            return Kind.LIST_QUOTAS;
-        }
-    }
+    record ListQuotas(String secret, int skip) implements Administrative {}
 
     /** Asks any node how it is open to strangers. Since version 2. */
-    record DescribeExposure() implements Request {
-
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_EXPOSURE;
-        }
-    }
+    record DescribeExposure() implements Request {}
 
     /**
      * A {@link CountDown} that also sets when the cluster deletes the latch. Since version 3.
@@ -529,11 +350,6 @@ public sealed interface Request {
         @Override
         public Operation operation() {
             return Operation.COUNT_DOWN;
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.COUNT_DOWN_WITH_LIFETIME;
         }
     }
 
@@ -555,11 +371,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.RESIZE;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.RESIZE_WITH_LIFETIME;
-        }
     }
 
     /**
@@ -574,11 +385,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.DELETE;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.DELETE;
-        }
     }
 
     /**
@@ -588,12 +394,8 @@ public sealed interface Request {
      * @param cursor from the page before, or empty
      * @param most entries on the page, from 1 on
      */
-    record ListStored(String secret, String prefix, String cursor, int most) implements Inspection {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_STORED;
-        }
-    }
+    record ListStored(String secret, String prefix, String cursor, int most)
+            implements Inspection {}
 
     /**
      * Deletes the latches, resized numbers of permits and reservations of these names. The right to
@@ -607,11 +409,6 @@ public sealed interface Request {
         public ForceDelete {
             names = List.copyOf(names);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.FORCE_DELETE;
-        }
     }
 
     /** A {@link ForceRelease} that ends only the holds of one session. Since version 3. */
@@ -621,31 +418,16 @@ public sealed interface Request {
         public String secret() {
             return release.secret();
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.FORCE_RELEASE_OF_SESSION;
-        }
     }
 
     /** Asks any node for the id of its cluster and the members that it reaches. Since version 3. */
-    record DescribeCluster() implements Request {
-        @Override
-        public Kind kind() {
-            return Kind.DESCRIBE_CLUSTER;
-        }
-    }
+    record DescribeCluster() implements Request {}
 
     /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
      */
-    record ListLocksOfSession(String secret, SessionId session) implements Inspection {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_LOCKS_OF_SESSION;
-        }
-    }
+    record ListLocksOfSession(String secret, SessionId session) implements Inspection {}
 
     /** A question to the leader, which answers with what the caller may inspect. */
     sealed interface Inspection extends Request {
@@ -686,7 +468,9 @@ public sealed interface Request {
         DELETE
     }
 
-    Kind kind();
+    default Kind kind() {
+        return Kind.TABLE.kindOf(this);
+    }
 
     /**
      * The first version of the protocol that has this request with these values. A node of an older
@@ -696,64 +480,68 @@ public sealed interface Request {
         return kind().version();
     }
 
-    /** The kinds of request, with their codes in the protocol. */
+    /**
+     * The kinds of request, each with its code in the protocol, its first version and its record.
+     * The components of the record, in their order, are the body of the message.
+     */
     enum Kind {
-        HELLO(1),
-        OPEN_SESSION(2),
-        ATTACH(3),
-        CLOSE_SESSION(4),
-        KEEP_ALIVE(5),
-        ACQUIRE(6),
-        CANCEL_ACQUIRE(7),
-        RELEASE(8),
-        STATUS(9),
-        DESCRIBE(10),
-        MEMBERS(11, 2),
-        CHANGE_MEMBERSHIP(12, 2),
-        DESCRIBE_MEMBERSHIP(13, 2),
-        READ_BACKUP(14, 2),
+        HELLO(1, 1, Hello.class),
+        OPEN_SESSION(2, 1, OpenSession.class),
+        ATTACH(3, 1, Attach.class),
+        CLOSE_SESSION(4, 1, CloseSession.class),
+        KEEP_ALIVE(5, 1, KeepAlive.class),
+        ACQUIRE(6, 1, Acquire.class),
+        CANCEL_ACQUIRE(7, 1, CancelAcquire.class),
+        RELEASE(8, 1, Release.class),
+        STATUS(9, 1, Status.class),
+        DESCRIBE(10, 1, Describe.class),
+        MEMBERS(11, 2, Members.class),
+        CHANGE_MEMBERSHIP(12, 2, ChangeMembership.class),
+        DESCRIBE_MEMBERSHIP(13, 2, DescribeMembership.class),
+        READ_BACKUP(14, 2, ReadBackup.class),
         /** An acquire of what version 1 does not have. */
-        ACQUIRE_WITH_OPTIONS(15, 2),
-        EXTEND_HOLD(16, 2),
-        DETACH_HOLD(17, 2),
-        TAKE_UP(18, 2),
-        RESIZE_SEMAPHORE(19, 2),
-        DESCRIBE_LOCK(20, 2),
-        COUNT_DOWN(21, 2),
-        CHANGE_USER(22, 2),
-        LIST_USERS(23, 2),
-        RENEW_TOKENS(24, 2),
-        IN_USE(25, 2),
-        LIST_LOCKS(26, 2),
-        LIST_SESSIONS(27, 2),
-        DESCRIBE_WAITS(28, 2),
-        INSPECT_LOCK(29, 2),
-        DESCRIBE_CALLER(30, 2),
-        FORCE_RELEASE(31, 2),
-        END_SESSION(32, 2),
-        TRANSFER_LEADERSHIP(33, 2),
-        SET_QUOTA(34, 2),
-        LIST_QUOTAS(35, 2),
-        DESCRIBE_EXPOSURE(36, 2),
-        COUNT_DOWN_WITH_LIFETIME(37, 3),
-        RESIZE_WITH_LIFETIME(38, 3),
-        DELETE(39, 3),
-        LIST_STORED(40, 3),
-        FORCE_DELETE(41, 3),
-        FORCE_RELEASE_OF_SESSION(42, 3),
-        DESCRIBE_CLUSTER(43, 3),
-        LIST_LOCKS_OF_SESSION(44, 3);
+        ACQUIRE_WITH_OPTIONS(15, 2, Acquire.class),
+        EXTEND_HOLD(16, 2, ExtendHold.class),
+        DETACH_HOLD(17, 2, DetachHold.class),
+        TAKE_UP(18, 2, TakeUp.class),
+        RESIZE_SEMAPHORE(19, 2, ResizeSemaphore.class),
+        DESCRIBE_LOCK(20, 2, DescribeLock.class),
+        COUNT_DOWN(21, 2, CountDown.class),
+        CHANGE_USER(22, 2, ChangeUser.class),
+        LIST_USERS(23, 2, ListUsers.class),
+        RENEW_TOKENS(24, 2, RenewTokens.class),
+        IN_USE(25, 2, InUse.class),
+        LIST_LOCKS(26, 2, ListLocks.class),
+        LIST_SESSIONS(27, 2, ListSessions.class),
+        DESCRIBE_WAITS(28, 2, DescribeWaits.class),
+        INSPECT_LOCK(29, 2, InspectLock.class),
+        DESCRIBE_CALLER(30, 2, DescribeCaller.class),
+        FORCE_RELEASE(31, 2, ForceRelease.class),
+        END_SESSION(32, 2, EndSession.class),
+        TRANSFER_LEADERSHIP(33, 2, TransferLeadership.class),
+        SET_QUOTA(34, 2, SetQuota.class),
+        LIST_QUOTAS(35, 2, ListQuotas.class),
+        DESCRIBE_EXPOSURE(36, 2, DescribeExposure.class),
+        COUNT_DOWN_WITH_LIFETIME(37, 3, CountDownWithLifetime.class),
+        RESIZE_WITH_LIFETIME(38, 3, ResizeWithLifetime.class),
+        DELETE(39, 3, Delete.class),
+        LIST_STORED(40, 3, ListStored.class),
+        FORCE_DELETE(41, 3, ForceDelete.class),
+        FORCE_RELEASE_OF_SESSION(42, 3, ForceReleaseOfSession.class),
+        DESCRIBE_CLUSTER(43, 3, DescribeCluster.class),
+        LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class);
+
+        private static final KindTable<Kind> TABLE =
+                new KindTable<>(values(), Kind::code, Kind::type);
 
         private final int code;
         private final int version;
+        private final Class<? extends Request> type;
 
-        Kind(int code) {
-            this(code, 1);
-        }
-
-        Kind(int code, int version) {
+        Kind(int code, int version, Class<? extends Request> type) {
             this.code = code;
             this.version = version;
+            this.type = type;
         }
 
         /** The first version of the protocol that has this kind. */
@@ -765,54 +553,16 @@ public sealed interface Request {
             return code;
         }
 
+        Class<? extends Request> type() {
+            return type;
+        }
+
         static Kind of(int code) {
-            return switch (code) {
-                case 1 -> HELLO;
-                case 2 -> OPEN_SESSION;
-                case 3 -> ATTACH;
-                case 4 -> CLOSE_SESSION;
-                case 5 -> KEEP_ALIVE;
-                case 6 -> ACQUIRE;
-                case 7 -> CANCEL_ACQUIRE;
-                case 8 -> RELEASE;
-                case 9 -> STATUS;
-                case 10 -> DESCRIBE;
-                case 11 -> MEMBERS;
-                case 12 -> CHANGE_MEMBERSHIP;
-                case 13 -> DESCRIBE_MEMBERSHIP;
-                case 14 -> READ_BACKUP;
-                case 15 -> ACQUIRE_WITH_OPTIONS;
-                case 16 -> EXTEND_HOLD;
-                case 17 -> DETACH_HOLD;
-                case 18 -> TAKE_UP;
-                case 19 -> RESIZE_SEMAPHORE;
-                case 20 -> DESCRIBE_LOCK;
-                case 21 -> COUNT_DOWN;
-                case 22 -> CHANGE_USER;
-                case 23 -> LIST_USERS;
-                case 24 -> RENEW_TOKENS;
-                case 25 -> IN_USE;
-                case 26 -> LIST_LOCKS;
-                case 27 -> LIST_SESSIONS;
-                case 28 -> DESCRIBE_WAITS;
-                case 29 -> INSPECT_LOCK;
-                case 30 -> DESCRIBE_CALLER;
-                case 31 -> FORCE_RELEASE;
-                case 32 -> END_SESSION;
-                case 33 -> TRANSFER_LEADERSHIP;
-                case 34 -> SET_QUOTA;
-                case 35 -> LIST_QUOTAS;
-                case 36 -> DESCRIBE_EXPOSURE;
-                case 37 -> COUNT_DOWN_WITH_LIFETIME;
-                case 38 -> RESIZE_WITH_LIFETIME;
-                case 39 -> DELETE;
-                case 40 -> LIST_STORED;
-                case 41 -> FORCE_DELETE;
-                case 42 -> FORCE_RELEASE_OF_SESSION;
-                case 43 -> DESCRIBE_CLUSTER;
-                case 44 -> LIST_LOCKS_OF_SESSION;
-                default -> throw new ProtocolException("unknown request kind " + code);
-            };
+            Kind kind = TABLE.find(code);
+            if (kind == null) {
+                throw new ProtocolException("unknown request kind " + code);
+            }
+            return kind;
         }
     }
 }

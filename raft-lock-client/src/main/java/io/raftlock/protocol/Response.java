@@ -1,5 +1,7 @@
 package io.raftlock.protocol;
 
+import io.raftlock.codec.KindTable;
+
 import java.util.List;
 
 /**
@@ -13,34 +15,14 @@ import java.util.List;
 public sealed interface Response {
 
     /** The version that both sides speak from now on. */
-    record Welcome(int version, String nodeId) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.WELCOME;
-        }
-    }
+    record Welcome(int version, String nodeId) implements Response {}
 
     /** The session is open, and this connection is attached to it. */
-    record SessionOpened(SessionId session, long ttlMillis) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_OPENED;
-        }
-    }
+    record SessionOpened(SessionId session, long ttlMillis) implements Response {}
 
-    record Attached(SessionId session) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.ATTACHED;
-        }
-    }
+    record Attached(SessionId session) implements Response {}
 
-    record SessionClosed() implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_CLOSED;
-        }
-    }
+    record SessionClosed() implements Response {}
 
     /**
      * The session is alive, counted from when the keep-alive was sent: the leader confirmed its
@@ -61,11 +43,6 @@ public sealed interface Response {
         public KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone) {
             this(clockMillis, grants, gone, List.of());
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.KEPT_ALIVE;
-        }
     }
 
     /**
@@ -81,80 +58,35 @@ public sealed interface Response {
     }
 
     /** The lock is granted. An answer or a push. */
-    record Granted(Grant grant, long clockMillis) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.GRANTED;
-        }
-    }
+    record Granted(Grant grant, long clockMillis) implements Response {}
 
     /** The acquire waits. The head of the queue has position 1. */
-    record Queued(int position) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.QUEUED;
-        }
-    }
+    record Queued(int position) implements Response {}
 
     /** The acquire neither waits nor holds, and never will. */
-    record Cancelled() implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.CANCELLED;
-        }
-    }
+    record Cancelled() implements Response {}
 
-    record Released() implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.RELEASED;
-        }
-    }
+    record Released() implements Response {}
 
-    record Refused(ErrorCode code, String message) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
-    }
+    record Refused(ErrorCode code, String message) implements Response {}
 
     /**
      * As an answer: this node does not lead. As a push: there is a new leader, or this node has
      * lost its leadership. The address is the client address of the leader, or empty if unknown; a
      * push may name the node itself.
      */
-    record NotLeader(String leaderAddress) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.NOT_LEADER;
-        }
-    }
+    record NotLeader(String leaderAddress) implements Response {}
 
     /**
      * The request may or may not have taken effect; a retry under the same number gets the answer.
      */
-    record Unknown(String message) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.UNKNOWN;
-        }
-    }
+    record Unknown(String message) implements Response {}
 
     /** Push: the session has ended. */
-    record SessionEnded(SessionId session, EndReason reason) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_ENDED;
-        }
-    }
+    record SessionEnded(SessionId session, EndReason reason) implements Response {}
 
     /** Push: a hold of the session has ended, though its owner did not release it. */
-    record HoldEnded(long number, long token, EndReason reason) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.HOLD_ENDED;
-        }
-    }
+    record HoldEnded(long number, long token, EndReason reason) implements Response {}
 
     /**
      * The status of a node.
@@ -173,12 +105,7 @@ public sealed interface Response {
             int sessions,
             int holds,
             int waiters)
-            implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.NODE_STATUS;
-        }
-    }
+            implements Response {}
 
     /**
      * The lock is held.
@@ -209,11 +136,6 @@ public sealed interface Response {
         public boolean isCached() {
             return lastToken > token;
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.LOCK_HELD;
-        }
     }
 
     /**
@@ -239,20 +161,10 @@ public sealed interface Response {
             holders = List.copyOf(holders);
             waiters = List.copyOf(waiters);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.LOCK_DETAILS;
-        }
     }
 
     /** The lock is free. */
-    record LockFree() implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.LOCK_FREE;
-        }
-    }
+    record LockFree() implements Response {}
 
     /**
      * The members in the node's log, by the addresses at which they reach each other.
@@ -263,11 +175,6 @@ public sealed interface Response {
         public Members {
             addresses = List.copyOf(addresses);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERS;
-        }
     }
 
     /**
@@ -276,28 +183,13 @@ public sealed interface Response {
      * @param version of the membership with the change under way. An older one, as a node may still
      *     have it, does not show whether the change is complete.
      */
-    record ChangeAccepted(long version) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_ACCEPTED;
-        }
-    }
+    record ChangeAccepted(long version) implements Response {}
 
     /** What remains of the count of a latch; 0 if it is open. */
-    record Counted(int remaining) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.COUNTED;
-        }
-    }
+    record Counted(int remaining) implements Response {}
 
     /** The request took effect. */
-    record Done() implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.DONE;
-        }
-    }
+    record Done() implements Response {}
 
     /**
      * The members that the node knows.
@@ -308,11 +200,6 @@ public sealed interface Response {
     record Membership(long version, List<Member> members) implements Response {
         public Membership {
             members = List.copyOf(members);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.MEMBERSHIP;
         }
     }
 
@@ -325,22 +212,12 @@ public sealed interface Response {
      * @param backup names it in further requests
      * @param length of the whole backup, in bytes
      */
-    record BackupPart(long backup, long length, Bytes bytes) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.BACKUP_PART;
-        }
-    }
+    record BackupPart(long backup, long length, Bytes bytes) implements Response {}
 
     /** Some of the users, in the order of their names; none after the last. */
     record Users(List<User> users) implements Response {
         public Users {
             users = List.copyOf(users);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.USERS;
         }
     }
 
@@ -362,13 +239,7 @@ public sealed interface Response {
      *     asks for a cached lock
      * @param reason that the operator gave; empty in the answer to a keep-alive
      */
-    record Recall(long number, long token, long graceMillis, String reason) implements Response {
-
-        @Override
-        public Kind kind() {
-            return Kind.RECALL;
-        }
-    }
+    record Recall(long number, long token, long graceMillis, String reason) implements Response {}
 
     /**
      * A page of locks, each with its oldest holder and none of its waiters.
@@ -378,11 +249,6 @@ public sealed interface Response {
     record Locks(long clockMillis, List<LockSummary> locks, String cursor) implements Response {
         public Locks {
             locks = List.copyOf(locks);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.LOCKS;
         }
     }
 
@@ -394,11 +260,6 @@ public sealed interface Response {
     record Sessions(List<SessionSummary> sessions, String cursor) implements Response {
         public Sessions {
             sessions = List.copyOf(sessions);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.SESSIONS;
         }
     }
 
@@ -413,11 +274,6 @@ public sealed interface Response {
         public Waits {
             locks = List.copyOf(locks);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.WAITS;
-        }
     }
 
     /** Some of the quotas, in order; none after the last. */
@@ -425,31 +281,15 @@ public sealed interface Response {
         public Quotas {
             quotas = List.copyOf(quotas);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.QUOTAS;
-        }
     }
 
     /** How the node is open to strangers, for people; empty if it is not, or if that is meant. */
-    record Exposure(String text) implements Response {
-
-        @Override
-        public Kind kind() {
-            return Kind.EXPOSURE;
-        }
-    }
+    record Exposure(String text) implements Response {}
 
     /**
      * Push: the cluster has ended the wait of that acquire without granting it. Since version 3.
      */
-    record WaitRefused(long number, Refused why) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.WAIT_REFUSED;
-        }
-    }
+    record WaitRefused(long number, Refused why) implements Response {}
 
     /**
      * A page of latches, resized semaphores and reservations. Since version 3.
@@ -461,20 +301,10 @@ public sealed interface Response {
         public Stored {
             entries = List.copyOf(entries);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.STORED;
-        }
     }
 
     /** How many names of a {@link Request.ForceDelete} had something to delete. Since version 3. */
-    record Deleted(int count) implements Response {
-        @Override
-        public Kind kind() {
-            return Kind.DELETED;
-        }
-    }
+    record Deleted(int count) implements Response {}
 
     /**
      * The cluster as one node sees it. Since version 3.
@@ -484,11 +314,6 @@ public sealed interface Response {
     record ClusterView(String clusterId, List<MemberView> members) implements Response {
         public ClusterView {
             members = List.copyOf(members);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.CLUSTER_VIEW;
         }
     }
 
@@ -501,95 +326,76 @@ public sealed interface Response {
      */
     record MemberView(Member member, boolean isReachable, String configuredClient) {}
 
-    Kind kind();
+    default Kind kind() {
+        return Kind.TABLE.kindOf(this);
+    }
 
-    /** The kinds of response, with their codes in the protocol. */
+    /**
+     * The kinds of response, each with its code in the protocol, and its record. The components of
+     * the record, in their order, are the body of the message.
+     */
     enum Kind {
-        WELCOME(1),
-        SESSION_OPENED(2),
-        ATTACHED(3),
-        SESSION_CLOSED(4),
-        KEPT_ALIVE(5),
-        GRANTED(6),
-        QUEUED(7),
-        CANCELLED(8),
-        RELEASED(9),
-        REFUSED(10),
-        NOT_LEADER(11),
-        UNKNOWN(12),
-        SESSION_ENDED(13),
-        HOLD_ENDED(14),
-        NODE_STATUS(15),
-        LOCK_HELD(16),
-        LOCK_FREE(17),
-        MEMBERS(18),
-        CHANGE_ACCEPTED(19),
-        MEMBERSHIP(20),
-        BACKUP_PART(21),
-        LOCK_DETAILS(22),
-        DONE(23),
-        COUNTED(24),
-        USERS(25),
-        RECALL(26),
-        LOCKS(27),
-        SESSIONS(28),
-        WAITS(29),
-        QUOTAS(30),
-        EXPOSURE(31),
-        WAIT_REFUSED(32),
-        STORED(33),
-        DELETED(34),
-        CLUSTER_VIEW(35);
+        WELCOME(1, Welcome.class),
+        SESSION_OPENED(2, SessionOpened.class),
+        ATTACHED(3, Attached.class),
+        SESSION_CLOSED(4, SessionClosed.class),
+        KEPT_ALIVE(5, KeptAlive.class),
+        GRANTED(6, Granted.class),
+        QUEUED(7, Queued.class),
+        CANCELLED(8, Cancelled.class),
+        RELEASED(9, Released.class),
+        REFUSED(10, Refused.class),
+        NOT_LEADER(11, NotLeader.class),
+        UNKNOWN(12, Unknown.class),
+        SESSION_ENDED(13, SessionEnded.class),
+        HOLD_ENDED(14, HoldEnded.class),
+        NODE_STATUS(15, NodeStatus.class),
+        LOCK_HELD(16, LockHeld.class),
+        LOCK_FREE(17, LockFree.class),
+        MEMBERS(18, Members.class),
+        CHANGE_ACCEPTED(19, ChangeAccepted.class),
+        MEMBERSHIP(20, Membership.class),
+        BACKUP_PART(21, BackupPart.class),
+        LOCK_DETAILS(22, LockDetails.class),
+        DONE(23, Done.class),
+        COUNTED(24, Counted.class),
+        USERS(25, Users.class),
+        RECALL(26, Recall.class),
+        LOCKS(27, Locks.class),
+        SESSIONS(28, Sessions.class),
+        WAITS(29, Waits.class),
+        QUOTAS(30, Quotas.class),
+        EXPOSURE(31, Exposure.class),
+        WAIT_REFUSED(32, WaitRefused.class),
+        STORED(33, Stored.class),
+        DELETED(34, Deleted.class),
+        CLUSTER_VIEW(35, ClusterView.class);
+
+        private static final KindTable<Kind> TABLE =
+                new KindTable<>(values(), Kind::code, Kind::type);
 
         private final int code;
+        private final Class<? extends Response> type;
 
-        Kind(int code) {
+        Kind(int code, Class<? extends Response> type) {
             this.code = code;
+            this.type = type;
         }
 
         int code() {
             return code;
         }
 
+        Class<? extends Response> type() {
+            return type;
+        }
+
         static Kind of(int code) {
-            return switch (code) {
-                case 1 -> WELCOME;
-                case 2 -> SESSION_OPENED;
-                case 3 -> ATTACHED;
-                case 4 -> SESSION_CLOSED;
-                case 5 -> KEPT_ALIVE;
-                case 6 -> GRANTED;
-                case 7 -> QUEUED;
-                case 8 -> CANCELLED;
-                case 9 -> RELEASED;
-                case 10 -> REFUSED;
-                case 11 -> NOT_LEADER;
-                case 12 -> UNKNOWN;
-                case 13 -> SESSION_ENDED;
-                case 14 -> HOLD_ENDED;
-                case 15 -> NODE_STATUS;
-                case 16 -> LOCK_HELD;
-                case 17 -> LOCK_FREE;
-                case 18 -> MEMBERS;
-                case 19 -> CHANGE_ACCEPTED;
-                case 20 -> MEMBERSHIP;
-                case 21 -> BACKUP_PART;
-                case 22 -> LOCK_DETAILS;
-                case 23 -> DONE;
-                case 24 -> COUNTED;
-                case 25 -> USERS;
-                case 26 -> RECALL;
-                case 27 -> LOCKS;
-                case 28 -> SESSIONS;
-                case 29 -> WAITS;
-                case 30 -> QUOTAS;
-                case 31 -> EXPOSURE;
-                case 32 -> WAIT_REFUSED;
-                case 33 -> STORED;
-                case 34 -> DELETED;
-                case 35 -> CLUSTER_VIEW;
-                default -> throw new ProtocolException("unknown response kind " + code);
-            };
+            Kind kind = TABLE.find(code);
+            if (kind == null) {
+                throw new ProtocolException("unknown response kind " + code);
+            }
+            return kind;
         }
     }
 }

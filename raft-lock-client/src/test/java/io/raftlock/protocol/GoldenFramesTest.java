@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Pins the bytes of every kind of message, in {@code golden/frames.properties}: released clients
@@ -399,6 +400,20 @@ class GoldenFramesTest {
         assertThat(FRAMES.values())
                 .filteredOn(ResponseFrame.class::isInstance)
                 .anyMatch(frame -> ((ResponseFrame) frame).response().kind() == kind);
+    }
+
+    @Test
+    void everyRecordOfAMessageHasAKind() {
+        assertThat(Stream.of(Request.Kind.values()).<Class<?>>map(Request.Kind::type))
+                .hasSameElementsAs(records(Request.class).toList());
+        assertThat(Stream.of(Response.Kind.values()).<Class<?>>map(Response.Kind::type))
+                .hasSameElementsAs(records(Response.class).toList());
+    }
+
+    private static Stream<Class<?>> records(Class<?> type) {
+        return type.isRecord()
+                ? Stream.of(type)
+                : Stream.of(type.getPermittedSubclasses()).flatMap(GoldenFramesTest::records);
     }
 
     @ParameterizedTest

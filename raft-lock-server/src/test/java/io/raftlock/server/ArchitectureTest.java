@@ -70,6 +70,7 @@ class ArchitectureTest {
                             resideInAnyPackage(
                                     LOCK,
                                     PROTOCOL,
+                                    "io.raftlock.codec",
                                     "java.lang..",
                                     "java.util",
                                     "java.util.function",

@@ -56,7 +56,7 @@ public final class EntryCodec {
     public static byte[] encode(Command command) {
         FieldWriter out = FieldWriter.inMemory(USUAL_COMMAND_BYTES);
         try {
-            out.writeByte(CommandCodec.code(command.kind()));
+            out.writeByte(command.kind().code());
             out.writeShort(0); // The length, once it is known.
             CommandCodec.write(out, command);
         } catch (IOException impossible) {

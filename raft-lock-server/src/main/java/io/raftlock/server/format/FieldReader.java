@@ -4,6 +4,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolException;
+import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,10 @@ final class FieldReader {
         } catch (IllegalArgumentException invalid) {
             throw new UnreadableException("invalid lock name", invalid);
         }
+    }
+
+    SessionId readSession() throws IOException {
+        return new SessionId(readLong());
     }
 
     ErrorCode readErrorCode() throws IOException {

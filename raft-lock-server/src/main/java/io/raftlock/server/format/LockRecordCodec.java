@@ -218,7 +218,7 @@ final class LockRecordCodec {
     private Claim readClaim(FieldReader in, LockName lock) throws IOException {
         int flags = has(Snapshot.KINDS_FORMAT) ? in.readByte() : 0;
         if (flags == KNOWN_SET && has(Snapshot.LIFETIMES_FORMAT)) {
-            Claim known = takeKnown(new Key(CommandCodec.readSession(in), in.readLong()));
+            Claim known = takeKnown(new Key(in.readSession(), in.readLong()));
             if (known == null) {
                 throw new UnreadableException("a set that no earlier lock has");
             }
@@ -228,7 +228,7 @@ final class LockRecordCodec {
         LockName name = options.terms().others().isEmpty() ? lock : in.readName();
         Claim claim =
                 new Claim(
-                        CommandCodec.readSession(in),
+                        in.readSession(),
                         in.readLong(),
                         new LockRequest(
                                 name,

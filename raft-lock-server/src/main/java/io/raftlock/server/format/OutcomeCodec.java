@@ -53,8 +53,7 @@ final class OutcomeCodec {
     static Outcome read(FieldReader in) throws IOException {
         int code = in.readByte();
         return switch (code) {
-            case SESSION_OPENED ->
-                    new Outcome.SessionOpened(CommandCodec.readSession(in), in.readLong());
+            case SESSION_OPENED -> new Outcome.SessionOpened(in.readSession(), in.readLong());
             case SESSION_CLOSED -> new Outcome.SessionClosed();
             case GRANTED -> new Outcome.Granted(in.readLong(), in.readLong());
             case QUEUED -> new Outcome.Queued(in.readCount());

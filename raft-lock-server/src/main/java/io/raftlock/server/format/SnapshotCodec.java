@@ -1,6 +1,10 @@
 package io.raftlock.server.format;
 
+import static io.raftlock.server.format.DiskCodec.DISK;
+
+import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LatchRecord;
@@ -49,7 +53,7 @@ public final class SnapshotCodec {
         out.writeInt(snapshot.locks().size());
         if (hasMembership(snapshot.format())) {
             out.writeLong(snapshot.graceEndMillis());
-            MembershipCodec.write(out, snapshot.membership());
+            DISK.write(out, snapshot.membership());
         } else {
             Invariant.check(
                     !snapshot.membership().isKnown() && snapshot.graceEndMillis() == 0,
@@ -124,12 +128,12 @@ public final class SnapshotCodec {
                 epochBase,
                 hasMembership(format) ? in.readLong() : 0,
                 format,
-                hasMembership(format) ? MembershipCodec.read(in) : Membership.UNKNOWN,
+                hasMembership(format) ? DISK.read(in, Membership.class) : Membership.UNKNOWN,
                 hasKinds(format)
-                        ? readList(in.readCount(), () -> UserCodec.readUser(in))
+                        ? readList(in.readCount(), () -> DISK.read(in, User.class))
                         : List.of(),
                 hasRecalls(format)
-                        ? readList(in.readCount(), () -> QuotaCodec.read(in))
+                        ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
                         : List.of(),
                 hasKinds(format)
                         ? readList(in.readCount(), () -> StoredCodec.readLimit(in, format))
@@ -149,12 +153,12 @@ public final class SnapshotCodec {
         if (hasKinds(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
-                UserCodec.write(out, user);
+                DISK.write(out, user);
             }
             if (hasRecalls(snapshot.format())) {
                 out.writeInt(snapshot.quotas().size());
                 for (Quota quota : snapshot.quotas()) {
-                    QuotaCodec.write(out, quota);
+                    DISK.write(out, quota);
                 }
             }
             out.writeInt(snapshot.limits().size());
@@ -177,9 +181,9 @@ public final class SnapshotCodec {
     private static void writeSession(FieldWriter out, int format, SessionRecord session)
             throws IOException {
         out.writeLong(session.id().value());
-        CommandCodec.writeSecret(out, session.secret());
+        DISK.write(out, session.secret());
         out.writeLong(session.ttlMillis());
-        CommandCodec.writeMetadata(out, session.metadata());
+        DISK.write(out, session.metadata());
         if (hasKinds(format)) {
             out.writeLong(session.user());
         } else {
@@ -201,7 +205,7 @@ public final class SnapshotCodec {
         if (hasRecalls(format)) {
             out.writeInt(session.recalls().size());
             for (Recall recall : session.recalls()) {
-                RecallCodec.write(out, recall);
+                DISK.write(out, recall);
             }
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls come with later formats");
@@ -222,17 +226,17 @@ public final class SnapshotCodec {
 
     private static SessionRecord readSession(FieldReader in, int format) throws IOException {
         return new SessionRecord(
-                CommandCodec.readSession(in),
-                CommandCodec.readSecret(in),
+                in.readSession(),
+                DISK.read(in, SessionSecret.class),
                 in.readLong(),
-                CommandCodec.readMetadata(in),
+                DISK.read(in, ClientMetadata.class),
                 hasKinds(format) ? in.readLong() : User.ANYONE.id(),
                 in.readLong(),
                 hasCheckpoints(format) ? in.readLong() : 0,
                 in.readLong(),
                 readList(in.readCount(), () -> readAnswer(in)),
                 hasRecalls(format)
-                        ? readList(in.readCount(), () -> RecallCodec.readRecall(in))
+                        ? readList(in.readCount(), () -> DISK.read(in, Recall.class))
                         : List.of());
     }
 

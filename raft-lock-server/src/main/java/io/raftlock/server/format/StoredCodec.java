@@ -1,10 +1,6 @@
 package io.raftlock.server.format;
 
-import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolException;
-import io.raftlock.protocol.Request;
-import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LatchRecord;
@@ -14,75 +10,9 @@ import io.raftlock.server.lock.Snapshot;
 
 import java.io.IOException;
 
-/** Latches, resized semaphores and deferred work as bytes, and the commands for the first two. */
+/** Latches, resized semaphores and deferred work in snapshots. */
 final class StoredCodec {
     private StoredCodec() {}
-
-    // -- commands
-
-    static void write(FieldWriter out, Request.ResizeWithLifetime resize) throws IOException {
-        CommandCodec.writeNumbered(out, resize);
-        out.writeName(resize.name());
-        out.writeInt(resize.permits());
-        if (resize.lifetimeMillis() != 0) {
-            out.writeLong(resize.lifetimeMillis());
-        }
-    }
-
-    static Command readResize(FieldReader in, boolean hasLifetime) throws IOException {
-        return Command.of(
-                new Request.ResizeWithLifetime(
-                        CommandCodec.readSession(in),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readName(),
-                        in.readCount(),
-                        hasLifetime ? in.readLong() : 0));
-    }
-
-    static void write(FieldWriter out, Request.CountDownWithLifetime down) throws IOException {
-        CommandCodec.writeNumbered(out, down);
-        out.writeName(down.name());
-        out.writeInt(down.count());
-        out.writeInt(down.by());
-        if (down.lifetimeMillis() != 0) {
-            out.writeLong(down.lifetimeMillis());
-        }
-    }
-
-    static Command readCountDown(FieldReader in, boolean hasLifetime) throws IOException {
-        return Command.of(
-                new Request.CountDownWithLifetime(
-                        CommandCodec.readSession(in),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readName(),
-                        in.readCount(),
-                        in.readCount(),
-                        hasLifetime ? in.readLong() : 0));
-    }
-
-    static void write(FieldWriter out, Request.Delete delete) throws IOException {
-        CommandCodec.writeNumbered(out, delete);
-        out.writeName(delete.name());
-        out.writeByte(delete.of().code());
-    }
-
-    static Command readDelete(FieldReader in) throws IOException {
-        try {
-            return Command.of(
-                    new Request.Delete(
-                            CommandCodec.readSession(in),
-                            in.readLong(),
-                            in.readLong(),
-                            in.readName(),
-                            LockMode.Kind.of(in.readByte())));
-        } catch (ProtocolException unknown) {
-            throw new UnreadableException("unknown kind of lock", unknown);
-        }
-    }
-
-    // -- snapshots
 
     private static boolean hasLifetimes(int format) {
         return format >= Snapshot.LIFETIMES_FORMAT;
@@ -165,7 +95,7 @@ final class StoredCodec {
 
     private static SetPass readPass(FieldReader in) throws IOException {
         return new SetPass(
-                CommandCodec.readSession(in),
+                in.readSession(),
                 in.readLong(),
                 in.readLong(),
                 (int) in.readLong(),

@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.codec.KindTable;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockMode;
@@ -36,12 +37,7 @@ public sealed interface Command {
         }
     }
 
-    record CloseSession(SessionId session, SessionSecret secret) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.CLOSE_SESSION;
-        }
-    }
+    record CloseSession(SessionId session, SessionSecret secret) implements Command {}
 
     /**
      * The leader has heard nothing from the session for its whole TTL.
@@ -49,12 +45,7 @@ public sealed interface Command {
      * @param lastCommand position of the last command of the session that the leader knew of; a
      *     later one proves that the session is alive
      */
-    record ExpireSession(SessionId session, long lastCommand) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.EXPIRE_SESSION;
-        }
-    }
+    record ExpireSession(SessionId session, long lastCommand) implements Command {}
 
     /**
      * Records how much of a session's TTL has passed, so that the next leader grants only the rest
@@ -64,47 +55,22 @@ public sealed interface Command {
      * @param silentMillis for how long the leader has heard nothing from the session
      */
     record CheckpointTtl(SessionId session, long lastCommand, long silentMillis)
-            implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.CHECKPOINT_TTL;
-        }
-    }
+            implements Command {}
 
     /** Clears the checkpoint of a session that was heard again: it has its full TTL. */
-    record ResetTtl(SessionId session) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.RESET_TTL;
-        }
-    }
+    record ResetTtl(SessionId session) implements Command {}
 
     /** An operator deletes the latch, the resized number and the reservation of a name. */
-    record ForceDelete(LockName name) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.FORCE_DELETE;
-        }
-    }
+    record ForceDelete(LockName name) implements Command {}
 
     /**
      * The leases of all holds of the lock with this token have run out on the cluster clock. Only
      * holds that were granted together have the same token.
      */
-    record ExpireHold(LockName name, long token) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.EXPIRE_HOLD;
-        }
-    }
+    record ExpireHold(LockName name, long token) implements Command {}
 
     /** Advances the cluster clock by the stamp of its entry, and goes on with deferred work. */
-    record Stamp() implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.STAMP;
-        }
-    }
+    record Stamp() implements Command {}
 
     /**
      * All members can read this format of entries and snapshots.
@@ -112,44 +78,24 @@ public sealed interface Command {
      * <p>One number for the cluster and not one for each member: that is all anybody decides by,
      * and it needs no command that an older version cannot read.
      */
-    record RaiseFormat(int format) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.RAISE_FORMAT;
-        }
-    }
+    record RaiseFormat(int format) implements Command {}
 
     /**
      * Sets who belongs to the cluster, unless that has changed meanwhile.
      *
      * @param membership whose version is that of the membership it replaces
      */
-    record SetMembership(Membership membership) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.SET_MEMBERSHIP;
-        }
-    }
+    record SetMembership(Membership membership) implements Command {}
 
     /**
      * Starts the grace period of a restored cluster again, unless it has a session.
      *
      * @param tokenFloor all later tokens are above it
      */
-    record RestartGrace(long tokenFloor, long graceMillis) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.RESTART_GRACE;
-        }
-    }
+    record RestartGrace(long tokenFloor, long graceMillis) implements Command {}
 
     /** Changes a user and what it may do. */
-    record ChangeUser(UserChange change) implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE_USER;
-        }
-    }
+    record ChangeUser(UserChange change) implements Command {}
 
     /**
      * An operator takes a lock from its holders.
@@ -193,12 +139,7 @@ public sealed interface Command {
     }
 
     /** Bytes in the log that are not a command: refused, on every node alike. */
-    record Malformed() implements Command {
-        @Override
-        public Kind kind() {
-            return Kind.MALFORMED;
-        }
-    }
+    record Malformed() implements Command {}
 
     /**
      * A request of a client, which takes effect at most once by its number.
@@ -290,56 +231,82 @@ public sealed interface Command {
         return null;
     }
 
-    Kind kind();
+    default Kind kind() {
+        return Kind.TABLE.kindOf(this);
+    }
 
+    /** The kinds of command, each with its code, its first format and its record. */
     enum Kind {
-        OPEN_SESSION(1),
-        CLOSE_SESSION(1),
-        EXPIRE_SESSION(1),
-        CHECKPOINT_TTL(2),
-        RESET_TTL(2),
-        ACQUIRE(1),
-        CANCEL_ACQUIRE(1),
-        RELEASE(1),
-        EXPIRE_HOLD(1),
-        STAMP(1),
-        RAISE_FORMAT(2),
-        SET_MEMBERSHIP(Snapshot.MEMBERSHIP_FORMAT),
+        OPEN_SESSION(1, 1, OpenSession.class),
+        CLOSE_SESSION(2, 1, CloseSession.class),
+        EXPIRE_SESSION(3, 1, ExpireSession.class),
+        CHECKPOINT_TTL(9, 2, CheckpointTtl.class),
+        RESET_TTL(10, 2, ResetTtl.class),
+        ACQUIRE(4, 1, Request.Acquire.class),
+        CANCEL_ACQUIRE(5, 1, Request.CancelAcquire.class),
+        RELEASE(6, 1, Request.Release.class),
+        EXPIRE_HOLD(7, 1, ExpireHold.class),
+        STAMP(8, 1, Stamp.class),
+        RAISE_FORMAT(11, 2, RaiseFormat.class),
+        SET_MEMBERSHIP(12, Snapshot.MEMBERSHIP_FORMAT, SetMembership.class),
         /** An acquire of what the first format does not have. */
-        ACQUIRE_WITH_OPTIONS(Snapshot.KINDS_FORMAT),
-        EXTEND_HOLD(Snapshot.KINDS_FORMAT),
-        DETACH_HOLD(Snapshot.KINDS_FORMAT),
-        TAKE_UP(Snapshot.KINDS_FORMAT),
-        RESIZE_SEMAPHORE(Snapshot.KINDS_FORMAT),
-        COUNT_DOWN(Snapshot.KINDS_FORMAT),
-        OPEN_SESSION_OF_USER(Snapshot.KINDS_FORMAT),
-        CHANGE_USER(Snapshot.KINDS_FORMAT),
+        ACQUIRE_WITH_OPTIONS(13, Snapshot.KINDS_FORMAT, Request.Acquire.class),
+        EXTEND_HOLD(14, Snapshot.KINDS_FORMAT, Request.ExtendHold.class),
+        DETACH_HOLD(15, Snapshot.KINDS_FORMAT, Request.DetachHold.class),
+        TAKE_UP(16, Snapshot.KINDS_FORMAT, Request.TakeUp.class),
+        RESIZE_SEMAPHORE(17, Snapshot.KINDS_FORMAT, Request.ResizeSemaphore.class),
+        COUNT_DOWN(18, Snapshot.KINDS_FORMAT, Request.CountDown.class),
+        OPEN_SESSION_OF_USER(19, Snapshot.KINDS_FORMAT, OpenSession.class),
+        CHANGE_USER(20, Snapshot.KINDS_FORMAT, ChangeUser.class),
         /** An acquire that caches its lock, or names cached locks in use. */
-        ACQUIRE_WITH_CACHING(Snapshot.RECALLS_FORMAT),
-        RENEW_TOKENS(Snapshot.RECALLS_FORMAT),
-        FORCE_RELEASE(Snapshot.RECALLS_FORMAT),
-        SET_QUOTA(Snapshot.RECALLS_FORMAT),
+        ACQUIRE_WITH_CACHING(21, Snapshot.RECALLS_FORMAT, Request.Acquire.class),
+        RENEW_TOKENS(22, Snapshot.RECALLS_FORMAT, Request.RenewTokens.class),
+        FORCE_RELEASE(23, Snapshot.RECALLS_FORMAT, ForceRelease.class),
+        SET_QUOTA(24, Snapshot.RECALLS_FORMAT, SetQuota.class),
         /** An acquire of more permits than its client declares for the semaphore. */
-        ACQUIRE_ABOVE_DECLARED(Snapshot.LIFETIMES_FORMAT),
-        RESIZE_WITH_LIFETIME(Snapshot.LIFETIMES_FORMAT),
-        COUNT_DOWN_WITH_LIFETIME(Snapshot.LIFETIMES_FORMAT),
-        DELETE(Snapshot.LIFETIMES_FORMAT),
-        FORCE_DELETE(Snapshot.LIFETIMES_FORMAT),
-        FORCE_RELEASE_OF_SESSION(Snapshot.LIFETIMES_FORMAT),
+        ACQUIRE_ABOVE_DECLARED(25, Snapshot.LIFETIMES_FORMAT, Request.Acquire.class),
+        RESIZE_WITH_LIFETIME(26, Snapshot.LIFETIMES_FORMAT, Request.ResizeWithLifetime.class),
+        COUNT_DOWN_WITH_LIFETIME(
+                27, Snapshot.LIFETIMES_FORMAT, Request.CountDownWithLifetime.class),
+        DELETE(28, Snapshot.LIFETIMES_FORMAT, Request.Delete.class),
+        FORCE_DELETE(29, Snapshot.LIFETIMES_FORMAT, ForceDelete.class),
+        FORCE_RELEASE_OF_SESSION(30, Snapshot.LIFETIMES_FORMAT, ForceRelease.class),
         /** A quota of latches or of resized semaphores. */
-        SET_QUOTA_OF_STORED(Snapshot.LIFETIMES_FORMAT),
-        RESTART_GRACE(Snapshot.LIFETIMES_FORMAT),
-        MALFORMED(1);
+        SET_QUOTA_OF_STORED(31, Snapshot.LIFETIMES_FORMAT, SetQuota.class),
+        RESTART_GRACE(32, Snapshot.LIFETIMES_FORMAT, RestartGrace.class),
+        MALFORMED(0, 1, Malformed.class);
 
+        private static final KindTable<Kind> TABLE =
+                new KindTable<>(values(), Kind::code, Kind::body);
+
+        private final int code;
         private final int format;
+        private final Class<?> body;
 
-        Kind(int format) {
+        Kind(int code, int format, Class<?> body) {
+            this.code = code;
             this.format = format;
+            this.body = body;
+        }
+
+        /** Returns the kind with this code, or null. */
+        public static @Nullable Kind find(int code) {
+            return TABLE.find(code);
+        }
+
+        /** Its code in logs on disk, which is never reused. */
+        public int code() {
+            return code;
         }
 
         /** The first format of entries and snapshots that has this kind. */
         public int format() {
             return format;
+        }
+
+        /** The record whose components the log has: the command, or the request it carries. */
+        public Class<?> body() {
+            return body;
         }
     }
 }

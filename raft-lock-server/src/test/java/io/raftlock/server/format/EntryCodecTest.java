@@ -172,6 +172,12 @@ class EntryCodecTest {
     }
 
     @Example
+    void everyRecordOfACommandHasAKind() {
+        assertThat(ALL_KINDS.commands().stream().<Class<?>>map(Command::getClass))
+                .contains(Command.class.getPermittedSubclasses());
+    }
+
+    @Example
     void anEntryHasTheOldestFormatThatHasItsCommands() {
         for (Command.Kind kind : Command.Kind.values()) {
             Entry entry = new Entry(7, List.of(new Command.Stamp(), Samples.command(kind)));

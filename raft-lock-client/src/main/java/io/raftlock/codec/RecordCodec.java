@@ -1,0 +1,221 @@
+package io.raftlock.codec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
+
+/**
+ * Encodes a record as its components in the order of their declaration, and a list as its size and
+ * its elements. A subclass defines the encoding of all other types, and of records that differ from
+ * this rule or are too frequent for reflection. For use by any thread.
+ *
+ * @param <I> what is read from
+ * @param <O> what is written to
+ * @param <E> thrown if the input is invalid or the output fails
+ */
+public abstract class RecordCodec<I, O, E extends Exception> {
+    /** Reads one value. */
+    public interface Reader<I, T, E extends Exception> {
+        T read(I in) throws E;
+    }
+
+    /** Writes one value. */
+    public interface Writer<O, T, E extends Exception> {
+        void write(O out, T value) throws E;
+    }
+
+    private record Encoding<I, O, E extends Exception>(
+            Reader<I, ?, E> reader, Writer<O, Object, E> writer) {}
+
+    private final Map<Type, Encoding<I, O, E>> encodings = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+
+    /** Reads the code of an enum constant or of a variant. */
+    protected abstract int readCode(I in) throws E;
+
+    protected abstract void writeCode(O out, int code) throws E;
+
+    /** Reads the size of a list, and refuses one that would take much memory. */
+    protected abstract int readSize(I in) throws E;
+
+    protected abstract void writeSize(O out, int size) throws E;
+
+    protected abstract E invalid(String why, @Nullable Throwable cause);
+
+    @SuppressWarnings("unchecked") // The writer is only given values of this type.
+    protected final <T> void define(Class<T> type, Reader<I, T, E> reader, Writer<O, T, E> writer) {
+        encodings.put(type, new Encoding<>(reader, (Writer<O, Object, E>) writer));
+    }
+
+    /** Defines an enum as its code. {@code of} throws if it does not know the code. */
+    protected final <T> void defineEnum(Class<T> type, IntFunction<T> of, ToIntFunction<T> code) {
+        define(
+                type,
+                in -> constant(of, readCode(in)),
+                (out, value) -> writeCode(out, code.applyAsInt(value)));
+    }
+
+    private <T> T constant(IntFunction<T> of, int code) throws E {
+        try {
+            return of.apply(code);
+        } catch (RuntimeException unknown) {
+            throw invalid(String.valueOf(unknown.getMessage()), unknown);
+        }
+    }
+
+    /** Defines a sealed interface as the code of the variant, followed by its record. */
+    protected final <T> void defineVariants(Class<T> type, Map<Integer, Class<? extends T>> codes) {
+        if (!codes.values().containsAll(List.of(type.getPermittedSubclasses()))) {
+            throw new IllegalArgumentException("a variant of " + type + " has no code");
+        }
+        define(
+                type,
+                in -> {
+                    int code = readCode(in);
+                    Class<? extends T> variant = codes.get(code);
+                    if (variant == null) {
+                        throw invalid("unknown " + type.getSimpleName() + " " + code, null);
+                    }
+                    return read(in, variant);
+                },
+                (out, value) -> {
+                    for (Map.Entry<Integer, Class<? extends T>> variant : codes.entrySet()) {
+                        if (variant.getValue().isInstance(value)) {
+                            writeCode(out, variant.getKey());
+                        }
+                    }
+                    write(out, value);
+                });
+    }
+
+    /** Defines a record as its first components; see {@link #readFirst}. */
+    protected final <T> void defineFirst(Class<T> type, int count) {
+        define(
+                type,
+                in -> readFirst(in, type, count),
+                (out, value) -> writeFirst(out, value, count));
+    }
+
+    public final <T> T read(I in, Class<T> type) throws E {
+        return type.cast(encodingOf(type).reader().read(in));
+    }
+
+    public final void write(O out, Object record) throws E {
+        encodingOf(record.getClass()).writer().write(out, record);
+    }
+
+    /** Reads the first components of a record that has a public constructor for just these. */
+    public final <T> T readFirst(I in, Class<T> type, int count) throws E {
+        Shape shape = shapeOf(type);
+        Object[] values = new Object[count];
+        for (int at = 0; at < count; at++) {
+            values[at] = encodingOf(shape.types[at]).reader().read(in);
+        }
+        try {
+            return type.cast(shape.constructors[count].newInstance(values));
+        } catch (InvocationTargetException refused) {
+            if (refused.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw invalid("invalid " + type.getSimpleName(), refused.getCause());
+        } catch (ReflectiveOperationException notPublic) {
+            throw new IllegalStateException("cannot construct " + type, notPublic);
+        }
+    }
+
+    public final void writeFirst(O out, Object record, int count) throws E {
+        Shape shape = shapeOf(record.getClass());
+        for (int at = 0; at < count; at++) {
+            encodingOf(shape.types[at]).writer().write(out, shape.component(record, at));
+        }
+    }
+
+    public final <T> List<T> readList(I in, Reader<I, T, E> element) throws E {
+        int size = readSize(in);
+        List<T> values = new ArrayList<>(size);
+        for (int at = 0; at < size; at++) {
+            values.add(element.read(in));
+        }
+        return values;
+    }
+
+    public final <T> void writeList(O out, List<? extends T> values, Writer<O, T, E> element)
+            throws E {
+        writeSize(out, values.size());
+        for (T value : values) {
+            element.write(out, value);
+        }
+    }
+
+    private Encoding<I, O, E> encodingOf(Type type) {
+        Encoding<I, O, E> encoding = encodings.get(type);
+        if (encoding == null) {
+            encoding = derive(type);
+            encodings.put(type, encoding);
+        }
+        return encoding;
+    }
+
+    private Encoding<I, O, E> derive(Type type) {
+        if (type instanceof ParameterizedType list && list.getRawType().equals(List.class)) {
+            Encoding<I, O, E> element = encodingOf(list.getActualTypeArguments()[0]);
+            return new Encoding<>(
+                    in -> readList(in, element.reader()),
+                    (out, values) -> writeList(out, (List<?>) values, element.writer()));
+        }
+        if (type instanceof Class<?> record && record.isRecord()) {
+            int count = shapeOf(record).types.length;
+            return new Encoding<>(
+                    in -> readFirst(in, record, count),
+                    (out, value) -> writeFirst(out, value, count));
+        }
+        throw new IllegalStateException("no encoding is defined for " + type);
+    }
+
+    private Shape shapeOf(Class<?> record) {
+        return shapes.computeIfAbsent(record, Shape::new);
+    }
+
+    /** What reflection says about a record. */
+    private static final class Shape {
+        final RecordComponent[] components;
+        final Type[] types;
+
+        /** The constructors that take the first components, by the number of these. */
+        final Constructor<?>[] constructors;
+
+        Shape(Class<?> record) {
+            components = record.getRecordComponents();
+            types = new Type[components.length];
+            Arrays.setAll(types, at -> components[at].getGenericType());
+            Class<?>[] erased = new Class<?>[components.length];
+            Arrays.setAll(erased, at -> components[at].getType());
+            constructors = new Constructor<?>[components.length + 1];
+            for (Constructor<?> each : record.getConstructors()) {
+                int count = each.getParameterCount();
+                if (Arrays.equals(each.getParameterTypes(), Arrays.copyOf(erased, count))) {
+                    constructors[count] = each;
+                }
+            }
+        }
+
+        Object component(Object record, int at) {
+            try {
+                return components[at].getAccessor().invoke(record);
+            } catch (ReflectiveOperationException notPublic) {
+                throw new IllegalStateException("cannot read " + components[at], notPublic);
+            }
+        }
+    }
+}

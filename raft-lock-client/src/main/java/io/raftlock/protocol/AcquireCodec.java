@@ -1,0 +1,100 @@
+package io.raftlock.protocol;
+
+import static io.raftlock.protocol.WireCodec.WIRE;
+
+import io.netty.buffer.ByteBuf;
+
+import java.util.List;
+
+/** Acquires and take-ups on the wire: the options of version 2 precede the acquire of version 1. */
+final class AcquireCodec {
+    private static final int QUEUE = 1;
+    private static final int UNTIMED = 2;
+
+    private AcquireCodec() {}
+
+    static void write(ByteBuf out, Request.Acquire acquire) {
+        if (acquire.lock().isPlain()) {
+            writePlain(out, acquire);
+        } else {
+            writeWithOptions(out, acquire);
+        }
+    }
+
+    private static void writePlain(ByteBuf out, Request.Acquire acquire) {
+        LockRequest lock = acquire.lock();
+        WireCodec.writeNumbers(out, acquire);
+        WireCodec.writeName(out, lock.name());
+        out.writeLong(lock.owner());
+        // Version 1 has one flag here, and takes any other value than 0 for it.
+        out.writeByte((acquire.queue() ? QUEUE : 0) | (lock.terms().isUntimed() ? UNTIMED : 0));
+        out.writeLong(lock.maxHoldMillis());
+        WireCodec.writeText(out, lock.metadata());
+    }
+
+    static Request.Acquire read(ByteBuf in) {
+        return readPlain(in, LockMode.MUTEX, 0, List.of());
+    }
+
+    private static void writeWithOptions(ByteBuf out, Request.Acquire acquire) {
+        AcquireTerms terms = acquire.lock().terms();
+        WIRE.write(out, acquire.lock().mode());
+        out.writeLong(terms.minHoldMillis());
+        WIRE.writeList(out, terms.others(), WireCodec::writeName);
+        writePlain(out, acquire);
+    }
+
+    static Request.Acquire readWithOptions(ByteBuf in) {
+        LockMode mode = WIRE.read(in, LockMode.class);
+        long minHoldMillis = in.readLong();
+        return readPlain(in, mode, minHoldMillis, WIRE.readList(in, WireCodec::readName));
+    }
+
+    private static Request.Acquire readPlain(
+            ByteBuf in, LockMode mode, long minHoldMillis, List<LockName> others) {
+        SessionId session = new SessionId(in.readLong());
+        long number = in.readLong();
+        long answeredUpTo = in.readLong();
+        LockName name = WireCodec.readName(in);
+        long owner = in.readLong();
+        int flags = in.readUnsignedByte();
+        if (flags > (QUEUE | UNTIMED)) {
+            throw new ProtocolException("unknown flags of an acquire: " + flags);
+        }
+        long maxHoldMillis = in.readLong();
+        String metadata = WireCodec.readText(in);
+        AcquireTerms terms = AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED) != 0);
+        return new Request.Acquire(
+                session,
+                number,
+                answeredUpTo,
+                (flags & QUEUE) != 0,
+                new LockRequest(name, owner, maxHoldMillis, metadata, mode, terms));
+    }
+
+    static void writeTakeUp(ByteBuf out, Request.TakeUp takeUp) {
+        out.writeLong(takeUp.token());
+        out.writeLong(takeUp.secret());
+        writeWithOptions(
+                out,
+                new Request.Acquire(
+                        takeUp.session(),
+                        takeUp.number(),
+                        takeUp.answeredUpTo(),
+                        false,
+                        takeUp.lock()));
+    }
+
+    static Request.TakeUp readTakeUp(ByteBuf in) {
+        long token = in.readLong();
+        long secret = in.readLong();
+        Request.Acquire acquire = readWithOptions(in);
+        return new Request.TakeUp(
+                acquire.session(),
+                acquire.number(),
+                acquire.answeredUpTo(),
+                acquire.lock(),
+                token,
+                secret);
+    }
+}

@@ -1,0 +1,252 @@
+package io.raftlock.protocol;
+
+import static io.raftlock.protocol.ProtocolLimits.MAX_METADATA_BYTES;
+import static io.raftlock.protocol.ProtocolLimits.MAX_NAME_BYTES;
+
+import io.netty.buffer.ByteBuf;
+import io.raftlock.codec.RecordCodec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/**
+ * The bodies of messages. A message is the components of its record unless it is defined here.
+ * Numbers are big-endian; text and lists follow their length in two bytes.
+ */
+final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
+    static final WireCodec WIRE = new WireCodec();
+
+    /** Begins the first frame, so that a peer of another protocol is recognized at once. */
+    private static final int MAGIC = 0x52464C4B;
+
+    private static final int MAX_LIST = 65_535;
+
+    /** In {@link Response.LockDetails}, the last token of a party is an optional field. */
+    private static final int PARTY_COMPONENTS = 7;
+
+    private WireCodec() {
+        define(boolean.class, ByteBuf::readBoolean, ByteBuf::writeBoolean);
+        define(int.class, ByteBuf::readInt, ByteBuf::writeInt);
+        define(long.class, ByteBuf::readLong, ByteBuf::writeLong);
+        define(Long.class, ByteBuf::readLong, ByteBuf::writeLong);
+        define(String.class, WireCodec::readText, WireCodec::writeText);
+        define(LockName.class, WireCodec::readName, WireCodec::writeName);
+        define(
+                Bytes.class,
+                in -> new Bytes(readBytes(in, MAX_LIST)),
+                (out, bytes) -> writeBytes(out, bytes.toArray(), MAX_LIST));
+        defineEnum(EndReason.class, EndReason::of, EndReason::code);
+        defineEnum(ErrorCode.class, ErrorCode::of, ErrorCode::code);
+        defineEnum(LockMode.Kind.class, LockMode.Kind::of, LockMode.Kind::code);
+        defineEnum(MemberState.class, MemberState::of, MemberState::code);
+        defineEnum(Quota.Resource.class, Quota.Resource::of, Quota.Resource::code);
+        defineEnum(Quota.Scope.class, Quota.Scope::of, Quota.Scope::code);
+        defineEnum(Right.Action.class, Right.Action::of, Right.Action::code);
+        defineEnum(StoredSummary.Kind.class, StoredSummary.Kind::of, StoredSummary.Kind::code);
+        defineVariants(
+                MembershipChange.class,
+                Map.of(
+                        1, MembershipChange.Add.class,
+                        2, MembershipChange.Remove.class,
+                        3, MembershipChange.Replace.class,
+                        4, MembershipChange.Update.class));
+        defineVariants(
+                UserChange.class,
+                Map.of(
+                        1, UserChange.Add.class,
+                        2, UserChange.Renew.class,
+                        3, UserChange.Remove.class,
+                        4, UserChange.Grant.class,
+                        5, UserChange.Revoke.class));
+
+        // The remaining components are optional fields.
+        defineFirst(Response.KeptAlive.class, 3);
+        defineFirst(Response.LockHeld.class, 5);
+        define(Response.Grant.class, WireCodec::readGrant, WireCodec::writeGrant);
+        define(Response.LockDetails.class, this::readDetails, this::writeDetails);
+
+        define(Request.Hello.class, WireCodec::readHello, WireCodec::writeHello);
+        define(Response.Welcome.class, WireCodec::readWelcome, WireCodec::writeWelcome);
+        define(Request.Acquire.class, AcquireCodec::read, AcquireCodec::write);
+        define(Request.TakeUp.class, AcquireCodec::readTakeUp, AcquireCodec::writeTakeUp);
+
+        // These follow the rule, but are in every use of a lock.
+        define(Request.Release.class, WireCodec::readRelease, WireCodec::writeRelease);
+        define(Response.Granted.class, WireCodec::readGranted, WireCodec::writeGranted);
+    }
+
+    @Override
+    protected int readCode(ByteBuf in) {
+        return in.readUnsignedByte();
+    }
+
+    @Override
+    protected void writeCode(ByteBuf out, int code) {
+        out.writeByte(code);
+    }
+
+    @Override
+    protected int readSize(ByteBuf in) {
+        int size = in.readUnsignedShort();
+        if (size > in.readableBytes()) {
+            throw new ProtocolException("list of " + size + " values");
+        }
+        return size;
+    }
+
+    @Override
+    protected void writeSize(ByteBuf out, int size) {
+        if (size > MAX_LIST) {
+            throw new IllegalArgumentException("list of " + size + " values");
+        }
+        out.writeShort(size);
+    }
+
+    @Override
+    protected ProtocolException invalid(String why, @Nullable Throwable cause) {
+        return cause == null ? new ProtocolException(why) : new ProtocolException(why, cause);
+    }
+
+    // -- text
+
+    private static void writeBytes(ByteBuf out, byte[] bytes, int maxBytes) {
+        if (bytes.length > maxBytes) {
+            throw new IllegalArgumentException(
+                    "text of %d bytes where at most %d are allowed"
+                            .formatted(bytes.length, maxBytes));
+        }
+        out.writeShort(bytes.length).writeBytes(bytes);
+    }
+
+    private static byte[] readBytes(ByteBuf in, int maxBytes) {
+        int length = in.readUnsignedShort();
+        if (length > maxBytes || length > in.readableBytes()) {
+            throw new ProtocolException("text of " + length + " bytes");
+        }
+        byte[] bytes = new byte[length];
+        in.readBytes(bytes);
+        return bytes;
+    }
+
+    static void writeText(ByteBuf out, String text) {
+        writeText(out, text, MAX_METADATA_BYTES);
+    }
+
+    static void writeText(ByteBuf out, String text, int maxBytes) {
+        writeBytes(out, text.getBytes(StandardCharsets.UTF_8), maxBytes);
+    }
+
+    static String readText(ByteBuf in) {
+        return readText(in, MAX_METADATA_BYTES);
+    }
+
+    static String readText(ByteBuf in, int maxBytes) {
+        try {
+            return ExactText.decode(readBytes(in, maxBytes));
+        } catch (CharacterCodingException malformed) {
+            throw new ProtocolException("text is not UTF-8", malformed);
+        }
+    }
+
+    static void writeName(ByteBuf out, LockName name) {
+        writeText(out, name.value(), MAX_NAME_BYTES);
+    }
+
+    static LockName readName(ByteBuf in) {
+        String text = readText(in, MAX_NAME_BYTES);
+        try {
+            return new LockName(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new ProtocolException("invalid lock name", invalid);
+        }
+    }
+
+    // -- messages
+
+    private static void writeHello(ByteBuf out, Request.Hello hello) {
+        out.writeInt(MAGIC).writeShort(hello.minVersion()).writeShort(hello.maxVersion());
+    }
+
+    private static Request.Hello readHello(ByteBuf in) {
+        if (in.readInt() != MAGIC) {
+            throw new ProtocolException("the peer does not speak the lock protocol");
+        }
+        return new Request.Hello(in.readUnsignedShort(), in.readUnsignedShort());
+    }
+
+    private static void writeWelcome(ByteBuf out, Response.Welcome welcome) {
+        writeText(out.writeShort(welcome.version()), welcome.nodeId());
+    }
+
+    private static Response.Welcome readWelcome(ByteBuf in) {
+        return new Response.Welcome(in.readUnsignedShort(), readText(in));
+    }
+
+    static void writeNumbers(ByteBuf out, Request.Numbered request) {
+        out.writeLong(request.session().value());
+        out.writeLong(request.number()).writeLong(request.answeredUpTo());
+    }
+
+    private static void writeRelease(ByteBuf out, Request.Release release) {
+        writeNumbers(out, release);
+        writeName(out, release.name());
+        out.writeLong(release.owner()).writeLong(release.token());
+    }
+
+    private static Request.Release readRelease(ByteBuf in) {
+        return new Request.Release(
+                new SessionId(in.readLong()),
+                in.readLong(),
+                in.readLong(),
+                readName(in),
+                in.readLong(),
+                in.readLong());
+    }
+
+    private static void writeGrant(ByteBuf out, Response.Grant grant) {
+        out.writeLong(grant.number()).writeLong(grant.token()).writeLong(grant.deadlineMillis());
+    }
+
+    private static Response.Grant readGrant(ByteBuf in) {
+        return new Response.Grant(in.readLong(), in.readLong(), in.readLong());
+    }
+
+    private static void writeGranted(ByteBuf out, Response.Granted granted) {
+        writeGrant(out, granted.grant());
+        out.writeLong(granted.clockMillis());
+    }
+
+    private static Response.Granted readGranted(ByteBuf in) {
+        return new Response.Granted(readGrant(in), in.readLong());
+    }
+
+    private void writeDetails(ByteBuf out, Response.LockDetails details) {
+        writeFirst(out, details, 3);
+        writeList(out, details.holders(), this::writeParty);
+        out.writeInt(details.holderCount());
+        writeList(out, details.waiters(), this::writeParty);
+        out.writeInt(details.waiterCount());
+    }
+
+    private Response.LockDetails readDetails(ByteBuf in) {
+        return new Response.LockDetails(
+                read(in, LockMode.Kind.class),
+                in.readInt(),
+                in.readLong(),
+                readList(in, this::readParty),
+                in.readInt(),
+                readList(in, this::readParty),
+                in.readInt());
+    }
+
+    private void writeParty(ByteBuf out, LockParty party) {
+        writeFirst(out, party, PARTY_COMPONENTS);
+    }
+
+    private LockParty readParty(ByteBuf in) {
+        return readFirst(in, LockParty.class, PARTY_COMPONENTS);
+    }
+}
