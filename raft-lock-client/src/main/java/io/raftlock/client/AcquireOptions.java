@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.OptionValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Options of an acquire. Immutable: each method returns a changed copy.
@@ -22,75 +24,25 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class AcquireOptions {
-    private static final AcquireOptions DEFAULTS = new AcquireOptions(new Draft());
-    private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
+    private static final AcquireOptions DEFAULTS = new AcquireOptions(new OptionValues(), null);
 
-    private final long minHoldMillis;
-    private final long maxHoldMillis;
-    private final String metadata;
-    private final @Nullable Consumer<? super QueuePosition> onProgress;
+    final OptionValues values;
 
     /** Null for that of the client. */
-    private final @Nullable UnavailablePolicy whenUnavailable;
+    final @Nullable UnavailablePolicy policy;
 
-    /** Number of a named owner, or 0. */
-    private final long owner;
-
-    private final boolean isPatient;
-
-    /** Null for that of the client. */
-    private final @Nullable Duration cacheFor;
-
-    private final boolean replacesMinHold;
-
-    private final boolean failsIfUnavailable;
-
-    /** The values of options that are being made. */
-    private static final class Draft {
-        long minHoldMillis;
-        long maxHoldMillis;
-        String metadata = "";
-        @Nullable Consumer<? super QueuePosition> onProgress;
-        @Nullable UnavailablePolicy whenUnavailable;
-        long owner;
-        boolean isPatient;
-        @Nullable Duration cacheFor;
-        boolean replacesMinHold;
-        boolean failsIfUnavailable;
-    }
-
-    private AcquireOptions(Draft draft) {
-        minHoldMillis = draft.minHoldMillis;
-        maxHoldMillis = draft.maxHoldMillis;
-        metadata = draft.metadata;
-        onProgress = draft.onProgress;
-        whenUnavailable = draft.whenUnavailable;
-        owner = draft.owner;
-        isPatient = draft.isPatient;
-        cacheFor = draft.cacheFor;
-        replacesMinHold = draft.replacesMinHold;
-        failsIfUnavailable = draft.failsIfUnavailable;
-        if (maxHoldMillis != 0 && maxHoldMillis < minHoldMillis) {
+    private AcquireOptions(OptionValues values, @Nullable UnavailablePolicy policy) {
+        if (values.maxHoldMillis != 0 && values.maxHoldMillis < values.minHoldMillis) {
             throw new IllegalArgumentException(
                     "maxHold must not be less than minHold, but was %d ms and %d ms"
-                            .formatted(maxHoldMillis, minHoldMillis));
+                            .formatted(values.maxHoldMillis, values.minHoldMillis));
         }
+        this.values = values;
+        this.policy = policy;
     }
 
-    private AcquireOptions with(Consumer<Draft> change) {
-        Draft draft = new Draft();
-        draft.minHoldMillis = minHoldMillis;
-        draft.maxHoldMillis = maxHoldMillis;
-        draft.metadata = metadata;
-        draft.onProgress = onProgress;
-        draft.whenUnavailable = whenUnavailable;
-        draft.owner = owner;
-        draft.isPatient = isPatient;
-        draft.cacheFor = cacheFor;
-        draft.replacesMinHold = replacesMinHold;
-        draft.failsIfUnavailable = failsIfUnavailable;
-        change.accept(draft);
-        return new AcquireOptions(draft);
+    private AcquireOptions with(Consumer<OptionValues> change) {
+        return new AcquireOptions(values.with(change), policy);
     }
 
     /** Returns the default options: a hold lasts as long as its session, and has no metadata. */
@@ -107,7 +59,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions maxHold(Duration longest) {
         Objects.requireNonNull(longest, "longest");
-        return with(next -> next.maxHoldMillis = holdMillis("maxHold", longest));
+        return with(next -> next.maxHoldMillis = Durations.holdMillis("maxHold", longest));
     }
 
     /**
@@ -122,7 +74,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions minHold(Duration shortest) {
         Objects.requireNonNull(shortest, "shortest");
-        return with(next -> next.minHoldMillis = holdMillis("minHold", shortest));
+        return with(next -> next.minHoldMillis = Durations.holdMillis("minHold", shortest));
     }
 
     /**
@@ -131,36 +83,6 @@ public final class AcquireOptions {
      */
     public AcquireOptions replacingMinHold() {
         return with(next -> next.replacesMinHold = true);
-    }
-
-    boolean replacesMinHold() {
-        return replacesMinHold;
-    }
-
-    /**
-     * Converts the time that a hold may last, rounded up.
-     *
-     * @param what names the time in the exception
-     * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
-     */
-    static long holdMillis(String what, Duration longest) {
-        if (longest.isZero() || longest.isNegative() || longest.compareTo(LONGEST_HOLD) > 0) {
-            throw new IllegalArgumentException(
-                    "%s must be more than zero and at most ten years, but was %s; without it, a hold lasts as long as the session"
-                            .formatted(what, Messages.seconds(longest)));
-        }
-        return longest.plusNanos(999_999).toMillis();
-    }
-
-    /** Checks the lifetime of a latch or of a resize, and rounds it up. */
-    static long lifetimeMillis(Duration lifetime) {
-        Objects.requireNonNull(lifetime, "lifetime");
-        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {
-            throw new IllegalArgumentException(
-                    "a lifetime must be more than zero and at most ten years, but was "
-                            + Messages.seconds(lifetime));
-        }
-        return holdMillis("a lifetime", lifetime);
     }
 
     /**
@@ -184,7 +106,9 @@ public final class AcquireOptions {
      * @param listener receives the initial place
      */
     public AcquireOptions onProgress(Consumer<? super QueuePosition> listener) {
-        return with(next -> next.onProgress = listener);
+        IntConsumer report =
+                listener == null ? null : place -> listener.accept(new QueuePosition(place));
+        return with(next -> next.onProgress = report);
     }
 
     /**
@@ -195,7 +119,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions whenUnavailable(UnavailablePolicy policy) {
         Objects.requireNonNull(policy, "policy");
-        return with(next -> next.whenUnavailable = policy);
+        return new AcquireOptions(values, policy);
     }
 
     /**
@@ -206,10 +130,6 @@ public final class AcquireOptions {
      */
     public AcquireOptions failIfUnavailable() {
         return with(next -> next.failsIfUnavailable = true);
-    }
-
-    boolean failsIfUnavailable() {
-        return failsIfUnavailable;
     }
 
     /**
@@ -243,90 +163,29 @@ public final class AcquireOptions {
      * @throws IllegalArgumentException if the time is negative, or more than ten years
      */
     public AcquireOptions cacheFor(Duration time) {
-        return with(next -> next.cacheFor = requireCacheTime(time));
-    }
-
-    static Duration requireCacheTime(Duration time) {
-        Objects.requireNonNull(time, "time");
-        if (time.isNegative() || time.compareTo(LONGEST_HOLD) > 0) {
-            throw new IllegalArgumentException(
-                    "cacheFor must be from zero to ten years, but was " + Messages.seconds(time));
-        }
-        return time;
-    }
-
-    /** Whether the cluster need not know when such a hold begins and ends. */
-    boolean isCacheable() {
-        return minHoldMillis == 0 && maxHoldMillis == 0 && owner == 0 && !isPatient;
-    }
-
-    long cacheNanos(Duration clientTime) {
-        return (cacheFor == null ? clientTime : cacheFor).toNanos();
-    }
-
-    /** For acquires of which nobody expects an end: they are neither timed nor warned of. */
-    AcquireOptions patient() {
-        return with(next -> next.isPatient = true);
-    }
-
-    boolean isPatient() {
-        return isPatient;
-    }
-
-    /** Returns the number of the owner that was named, or 0. */
-    long owner() {
-        return owner;
-    }
-
-    boolean isLocal() {
-        return whenUnavailable == UnavailablePolicy.LOCAL;
-    }
-
-    UnavailablePolicy unavailablePolicy(UnavailablePolicy clientPolicy) {
-        return whenUnavailable == null ? clientPolicy : whenUnavailable;
-    }
-
-    /** Returns the shortest hold in milliseconds, or 0. */
-    long minHoldMillis() {
-        return minHoldMillis;
-    }
-
-    /** Returns the longest hold in milliseconds, or 0 for no limit. */
-    long maxHoldMillis() {
-        return maxHoldMillis;
-    }
-
-    String metadata() {
-        return metadata;
-    }
-
-    void reportProgress(QueuePosition position, Callbacks callbacks) {
-        Consumer<? super QueuePosition> listener = onProgress;
-        if (listener != null) {
-            callbacks.run(() -> listener.accept(position));
-        }
+        return with(next -> next.cacheFor = Durations.requireCacheTime(time));
     }
 
     @Override
     public String toString() {
         List<String> set = new ArrayList<>();
-        if (minHoldMillis > 0) {
-            set.add("minHold " + Messages.seconds(Duration.ofMillis(minHoldMillis)));
+        if (values.minHoldMillis > 0) {
+            set.add("minHold " + Durations.seconds(Duration.ofMillis(values.minHoldMillis)));
         }
-        if (maxHoldMillis > 0) {
-            set.add("maxHold " + Messages.seconds(Duration.ofMillis(maxHoldMillis)));
+        if (values.maxHoldMillis > 0) {
+            set.add("maxHold " + Durations.seconds(Duration.ofMillis(values.maxHoldMillis)));
         }
-        if (cacheFor != null) {
-            set.add("cacheFor " + Messages.seconds(cacheFor));
+        if (values.cacheFor != null) {
+            set.add("cacheFor " + Durations.seconds(values.cacheFor));
         }
-        if (whenUnavailable != null) {
-            set.add("whenUnavailable " + whenUnavailable);
+        if (policy != null) {
+            set.add("whenUnavailable " + policy);
         }
-        if (failsIfUnavailable) {
+        if (values.failsIfUnavailable) {
             set.add("failIfUnavailable");
         }
-        if (!metadata.isEmpty()) {
-            set.add("metadata \"" + metadata + "\"");
+        if (!values.metadata.isEmpty()) {
+            set.add("metadata \"" + values.metadata + "\"");
         }
         return "AcquireOptions" + set;
     }

@@ -4,28 +4,11 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Objects;
 
 /** Checks and converts what callers pass. */
 final class Arguments {
     private Arguments() {}
-
-    /**
-     * Returns the duration.
-     *
-     * @param what names it in the exception
-     * @throws IllegalArgumentException if it is zero or negative
-     */
-    static Duration requirePositive(Duration duration, String what) {
-        Objects.requireNonNull(duration, what);
-        if (duration.isZero() || duration.isNegative()) {
-            throw new IllegalArgumentException(
-                    "%s must be more than zero, but was %s"
-                            .formatted(what, Messages.seconds(duration)));
-        }
-        return duration;
-    }
 
     /**
      * Returns the name of a lock.
@@ -56,14 +39,5 @@ final class Arguments {
                             .formatted(what, ProtocolLimits.MAX_METADATA_BYTES, bytes));
         }
         return text;
-    }
-
-    /** Returns the duration in nanoseconds, or the nearest that a long can hold. */
-    static long saturatedNanos(Duration duration) {
-        try {
-            return duration.toNanos();
-        } catch (ArithmeticException tooLong) {
-            return duration.isNegative() ? Long.MIN_VALUE : Long.MAX_VALUE;
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Durations;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -143,7 +145,7 @@ public interface DistributedLock extends Lock {
      */
     default boolean tryLock(Duration longest) throws InterruptedException {
         Objects.requireNonNull(longest, "longest");
-        return tryLock(Arguments.saturatedNanos(longest), TimeUnit.NANOSECONDS);
+        return tryLock(Durations.nanos(longest), TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -254,7 +256,7 @@ public interface DistributedLock extends Lock {
         if (!tryLock(longest, AcquireOptions.defaults().failIfUnavailable())) {
             throw new TimeoutException(
                     "the lock \"%s\" was still taken after %s"
-                            .formatted(name(), Messages.seconds(longest)));
+                            .formatted(name(), Durations.seconds(longest)));
         }
     }
 

@@ -1,9 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockParty;
-import io.raftlock.protocol.Response;
-
 import java.util.List;
 
 /**
@@ -39,19 +35,5 @@ public record LockDetails(
     public HoldMode modeOf(LockUser user) {
         // A closed latch has no permits, and admits all its waiters when it opens.
         return permits > 0 && user.permits() >= permits ? HoldMode.EXCLUSIVE : HoldMode.SHARED;
-    }
-
-    static LockDetails of(LockName name, Response.LockDetails details) {
-        return new LockDetails(
-                name.value(),
-                details.limit(),
-                users(details.holders(), details),
-                details.holderCount(),
-                users(details.waiters(), details),
-                details.waiterCount());
-    }
-
-    private static List<LockUser> users(List<LockParty> parties, Response.LockDetails details) {
-        return parties.stream().map(party -> LockUser.of(party, details.clockMillis())).toList();
     }
 }

@@ -1,7 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
 /**
@@ -47,18 +45,5 @@ public record LockInfo(
      */
     public boolean isCached() {
         return lastToken.compareTo(token) > 0;
-    }
-
-    static LockInfo of(LockName name, Response.LockHeld held) {
-        return new LockInfo(
-                name.value(),
-                new FencingToken(held.token()),
-                held.session(),
-                held.client().name(),
-                held.client().host(),
-                held.client().pid(),
-                held.metadata(),
-                held.waiters(),
-                new FencingToken(held.lastToken()));
     }
 }

@@ -9,17 +9,8 @@ package io.raftlock.client;
 public final class LockLostException extends IllegalMonitorStateException {
     private final LossReason reason;
 
-    LockLostException(String lockName, LossReason reason) {
-        this(lockName, reason, "");
-    }
-
-    /**
-     * @param explanation of the cluster, or empty
-     */
-    LockLostException(String lockName, LossReason reason, String explanation) {
-        super(
-                "the lock \"%s\" was lost before it was released (%s); others may have held it since, so check what was done under it"
-                        .formatted(lockName, Messages.of(reason, explanation)));
+    LockLostException(LossReason reason, String message) {
+        super(message);
         this.reason = reason;
     }
 

@@ -1,6 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.SessionId;
 
 import java.time.Duration;
@@ -55,28 +54,5 @@ public record LockUser(
                 heldFor,
                 left,
                 false);
-    }
-
-    static LockUser of(LockParty party, long clockMillis) {
-        return new LockUser(
-                Optional.of(party.session()).filter(session -> session.value() != 0),
-                party.client().name(),
-                party.client().host(),
-                party.client().pid(),
-                party.metadata(),
-                party.permits(),
-                party.token() == 0
-                        ? Optional.empty()
-                        : Optional.of(new FencingToken(party.token())),
-                between(party.sinceMillis(), clockMillis, party.sinceMillis()),
-                between(clockMillis, party.untilMillis(), party.untilMillis()),
-                party.isCached());
-    }
-
-    /** Returns the time between, or empty if the known time is 0. */
-    private static Optional<Duration> between(long fromMillis, long toMillis, long known) {
-        return known == 0
-                ? Optional.empty()
-                : Optional.of(Duration.ofMillis(Math.max(0, toMillis - fromMillis)));
     }
 }

@@ -1,7 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.EndReason;
-
 /** Why a session or a hold ended without a request of its owner. */
 public enum LossReason {
     /**
@@ -23,14 +21,5 @@ public enum LossReason {
     /** {@link RaftLockClient#close} was called. */
     CLIENT_CLOSED,
     /** An operator has freed the lock; see {@link LockGrant#releaseRequested}. */
-    FORCED;
-
-    static LossReason of(EndReason reason) {
-        return switch (reason) {
-            case SESSION_EXPIRED -> SESSION_EXPIRED;
-            case SESSION_CLOSED -> SESSION_CLOSED;
-            case MAX_HOLD_REACHED -> MAX_HOLD_REACHED;
-            case FORCED -> FORCED;
-        };
-    }
+    FORCED
 }

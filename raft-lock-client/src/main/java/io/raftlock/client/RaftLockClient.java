@@ -3,15 +3,24 @@ package io.raftlock.client;
 import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.client.internal.ClientCore;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.ClientMetrics;
+import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.client.internal.bridge.MicrometerMetrics;
+import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.link.Address;
+import io.raftlock.client.internal.locks.ClusterStripedLock;
+import io.raftlock.client.internal.locks.Locks;
+import io.raftlock.client.internal.session.ClientSession;
+import io.raftlock.client.internal.session.SessionKeeper;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.tls.Reloaded;
-import io.raftlock.tls.TlsClient;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -51,31 +56,19 @@ import java.util.stream.Stream;
  * <p>All methods are safe for use by several threads.
  */
 public final class RaftLockClient implements AutoCloseable {
-    private static final AtomicInteger INSTANCES = new AtomicInteger();
-
-    private final String name;
-    private final SessionKeeper keeper;
-    private final SessionEvents events;
-    private final Calls calls;
-    private final Commands commands;
-    private final Elections elections;
-    private final Shutdown shutdown;
-    private final AtomicLong ownerNumbers = new AtomicLong();
-    private final ThreadLocal<ThreadOwner> threadOwners = ThreadOwner.perThread(ownerNumbers);
-
-    private RaftLockClient(Builder builder, Parts parts, RandomGenerator random) {
-        ClientCore core = ClientCore.create(builder, parts, random);
-        name = core.name();
-        keeper = core.keeper();
-        events = core.events();
-        calls = core.calls();
-        commands = core.commands();
-        elections = core.elections();
-        shutdown = core.shutdown();
+    static {
+        ApiAccess.install(new PackageAccess());
     }
 
-    /** What a client runs on; tests replace it. */
-    record Parts(Loop loop, Transport transport, Runnable releaseResources, String threadName) {}
+    private final ClientCore core;
+    private final Locks locks;
+    private final SessionKeeper keeper;
+
+    private RaftLockClient(ClientCore core) {
+        this.core = core;
+        this.locks = core.locks();
+        this.keeper = core.router().keeper();
+    }
 
     /** Returns a builder with defaults for everything but the endpoints. */
     public static Builder builder() {
@@ -89,15 +82,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public DistributedLock lock(String name) {
-        return newLock(Arguments.lockName(name), LockMode.MUTEX);
-    }
-
-    ClusterLock newLock(LockName name, LockMode mode) {
-        return newLock(new LockKey(name, mode));
-    }
-
-    private ClusterLock newLock(LockKey key) {
-        return new ClusterLock(key, calls, threadOwners, ownerNumbers);
+        return locks.lock(new LockKey(Arguments.lockName(name), LockMode.MUTEX));
     }
 
     /**
@@ -115,7 +100,7 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public DistributedLock lockSet(String... names) {
         Objects.requireNonNull(names, "names");
-        return newLock(LockKey.ofSet(Stream.of(names).map(Arguments::lockName).toList()));
+        return locks.lock(LockKey.ofSet(Stream.of(names).map(Arguments::lockName).toList()));
     }
 
     /**
@@ -127,9 +112,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalArgumentException if the count is out of bounds
      */
     public DistributedLatch latch(String name, int count) {
-        LockName valid = Arguments.lockName(name);
-        ClusterLatch.require(count);
-        return new ClusterLatch(valid, count, newLock(valid, LockMode.latch(count)), commands);
+        return locks.latch(Arguments.lockName(name), count);
     }
 
     /** Takes up a detached hold, as {@link #takeUp(DetachedHold, AcquireOptions)} does. */
@@ -153,9 +136,7 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public Optional<LockGrant> takeUp(DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(hold, "hold");
-        LockKey key = new LockKey(Arguments.lockName(hold.lockName()), LockMode.MUTEX);
-        return calls.takeUp(
-                Calls.AcquireSpec.of(key, ownerNumbers.incrementAndGet(), options, hold));
+        return locks.takeUp(Arguments.lockName(hold.lockName()), hold, options);
     }
 
     /**
@@ -167,9 +148,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public DistributedReadWriteLock readWriteLock(String name) {
-        LockName valid = Arguments.lockName(name);
-        return new ClusterReadWriteLock(
-                newLock(valid, LockMode.READ), newLock(valid, LockMode.WRITE));
+        return locks.readWriteLock(Arguments.lockName(name));
     }
 
     /**
@@ -183,9 +162,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalArgumentException if the number of permits is out of bounds
      */
     public DistributedSemaphore semaphore(String name, int permits) {
-        LockName valid = Arguments.lockName(name);
-        ClusterSemaphore.require(permits);
-        return new ClusterSemaphore(valid, permits, commands, calls, this);
+        return locks.semaphore(Arguments.lockName(name), permits);
     }
 
     /**
@@ -198,12 +175,12 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalArgumentException if there are no stripes
      */
     public StripedLock striped(String name, int stripes) {
-        LockName unused = Arguments.lockName(name);
+        LockName valid = Arguments.lockName(name);
         if (stripes < 1) {
             throw new IllegalArgumentException("stripes must be at least 1, not " + stripes);
         }
-        unused = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
-        return new ClusterStripedLock(name, stripes, this);
+        LockName unused = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
+        return locks.striped(valid, stripes);
     }
 
     /**
@@ -214,8 +191,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public LeaderElection election(String name) {
-        LockName valid = Arguments.lockName(name);
-        return new ClusterElection(valid, newLock(valid, LockMode.MUTEX), calls, elections);
+        return locks.election(Arguments.lockName(name));
     }
 
     /**
@@ -231,7 +207,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalStateException if the client is closed
      */
     public Optional<LockInfo> describe(String name) {
-        return calls.describe(Arguments.lockName(name));
+        return core.queries().describe(Arguments.lockName(name));
     }
 
     /**
@@ -245,7 +221,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalStateException if the client is closed
      */
     public Optional<LockDetails> details(String name) {
-        return calls.details(Arguments.lockName(name));
+        return core.queries().details(Arguments.lockName(name));
     }
 
     /**
@@ -262,22 +238,7 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public TokenStatus validate(String name, FencingToken token) {
         Objects.requireNonNull(token, "token");
-        TokenStatus status = TokenStatus.of(token, describe(name));
-        if (status != TokenStatus.UNKNOWN) {
-            return status;
-        }
-        // The token is above that of the oldest holder, and may be that of a later one.
-        try {
-            return details(name)
-                    .map(lock -> TokenStatus.among(token, lock))
-                    .orElse(TokenStatus.STALE);
-        } catch (LockRefusedException refused) {
-            if (refused.code() != RefusalCode.INCOMPATIBLE) {
-                throw refused;
-            }
-            // Nodes that have no details have no locks with several holders either.
-            return status;
-        }
+        return core.queries().validate(Arguments.lockName(name), token);
     }
 
     /**
@@ -291,7 +252,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @throws IllegalStateException if the client is closed
      */
     public Duration ping(Duration timeout) {
-        return calls.ping(Arguments.requirePositive(timeout, "timeout"));
+        return core.queries().ping(Durations.requirePositive(timeout, "timeout"));
     }
 
     /** Returns the id of the session, as in the nodes' logs, or empty if none is open. */
@@ -310,7 +271,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @param listener called on the callback executor
      */
     public void addSessionListener(SessionListener listener) {
-        events.add(Objects.requireNonNull(listener, "listener"));
+        keeper.events().add(Objects.requireNonNull(listener, "listener"));
     }
 
     /**
@@ -319,7 +280,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @param listener to remove; nothing happens if it was not added
      */
     public void removeSessionListener(SessionListener listener) {
-        events.remove(listener);
+        keeper.events().remove(listener);
     }
 
     /**
@@ -333,7 +294,7 @@ public final class RaftLockClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        shutdown.close();
+        core.shutdown().close();
     }
 
     /**
@@ -349,8 +310,8 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public void close(Duration longest) {
         Objects.requireNonNull(longest, "longest");
-        shutdown.awaitHolders(longest);
-        shutdown.close();
+        core.shutdown().awaitHolders(longest);
+        core.shutdown().close();
     }
 
     /**
@@ -361,14 +322,14 @@ public final class RaftLockClient implements AutoCloseable {
      * @param work completes, in any way, when it no longer needs this client
      */
     public void delayCloseUntil(CompletionStage<?> work) {
-        keeper.delayCloseUntil(Objects.requireNonNull(work, "work"));
+        core.router().delayCloseUntil(Objects.requireNonNull(work, "work"));
     }
 
     /** Names the client and its session. Sends nothing. */
     @Override
     public String toString() {
         String session = sessionId().map(id -> ", session " + id).orElse("");
-        return "RaftLockClient[%s%s, %s]".formatted(name, session, sessionState());
+        return "RaftLockClient[%s%s, %s]".formatted(core.name(), session, sessionState());
     }
 
     /** Builds clients. Not safe for use by several threads. */
@@ -378,19 +339,19 @@ public final class RaftLockClient implements AutoCloseable {
         private static final Duration LONGEST_TTL =
                 Duration.ofMillis(ProtocolLimits.MAX_SESSION_TTL_MILLIS);
 
-        List<Address> endpoints = List.of();
-        Duration sessionTtl = Duration.ofSeconds(10);
-        Duration requestTimeout = Duration.ofSeconds(5);
-        Duration cacheFor = Duration.ZERO;
-        String clientName = "";
-        @Nullable Executor callbackExecutor;
-        UnavailablePolicy whenUnavailable = UnavailablePolicy.WAIT;
-        @Nullable Credentials credentials;
-        @Nullable TlsOptions tls;
-        Duration longWaitThreshold = Duration.ofSeconds(30);
+        private List<Address> endpoints = List.of();
+        private Duration sessionTtl = Duration.ofSeconds(10);
+        private Duration requestTimeout = Duration.ofSeconds(5);
+        private Duration cacheFor = Duration.ZERO;
+        private String clientName = "";
+        private @Nullable Executor callbackExecutor;
+        private UnavailablePolicy whenUnavailable = UnavailablePolicy.WAIT;
+        private @Nullable Credentials credentials;
+        private @Nullable TlsOptions tls;
+        private Duration longWaitThreshold = Duration.ofSeconds(30);
 
         /** Returns the metrics of a client with that name. */
-        Function<String, ClientMetrics> metrics = client -> ClientMetrics.NONE;
+        private Function<String, ClientMetrics> metrics = client -> ClientMetrics.NONE;
 
         private Builder() {}
 
@@ -426,9 +387,9 @@ public final class RaftLockClient implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "sessionTtl must be from %s to %s, but was %s"
                                 .formatted(
-                                        Messages.seconds(SHORTEST_TTL),
-                                        Messages.seconds(LONGEST_TTL),
-                                        Messages.seconds(ttl)));
+                                        Durations.seconds(SHORTEST_TTL),
+                                        Durations.seconds(LONGEST_TTL),
+                                        Durations.seconds(ttl)));
             }
             sessionTtl = Duration.ofMillis(ttl.toMillis());
             return this;
@@ -442,7 +403,7 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public Builder requestTimeout(Duration timeout) {
             Objects.requireNonNull(timeout, "timeout");
-            requestTimeout = Arguments.requirePositive(timeout, "requestTimeout");
+            requestTimeout = Durations.requirePositive(timeout, "requestTimeout");
             return this;
         }
 
@@ -472,7 +433,7 @@ public final class RaftLockClient implements AutoCloseable {
          * @throws IllegalArgumentException if the time is negative, or more than ten years
          */
         public Builder cacheFor(Duration time) {
-            cacheFor = AcquireOptions.requireCacheTime(time);
+            cacheFor = Durations.requireCacheTime(time);
             return this;
         }
 
@@ -541,7 +502,7 @@ public final class RaftLockClient implements AutoCloseable {
          * @throws IllegalArgumentException if it is zero or negative
          */
         public Builder longWaitThreshold(Duration threshold) {
-            longWaitThreshold = Arguments.requirePositive(threshold, "threshold");
+            longWaitThreshold = Durations.requirePositive(threshold, "threshold");
             return this;
         }
 
@@ -574,19 +535,30 @@ public final class RaftLockClient implements AutoCloseable {
          * @throws IllegalArgumentException if a file of {@link #tls} cannot be used
          */
         public RaftLockClient build() {
-            String threadName = "raft-lock-client-" + INSTANCES.incrementAndGet();
             requireEndpoints();
-            Reloaded<TlsClient> encryption = tls == null ? null : tls.open();
-            NettyLoop loop = new NettyLoop(IoThreads.SHARED);
-            NettyTransport transport = new NettyTransport(loop, threadName + "-lookup", encryption);
-            return build(
-                    new Parts(loop, transport, transport::shutDown, threadName),
-                    () -> ThreadLocalRandom.current().nextLong());
+            return build(Platform.real(tls == null ? null : tls.open()));
         }
 
-        RaftLockClient build(Parts parts, RandomGenerator random) {
+        /** Builds a client on that platform, which tests simulate. */
+        RaftLockClient build(Platform platform) {
             requireEndpoints();
-            return new RaftLockClient(this, parts, random);
+            Login login =
+                    credentials == null
+                            ? null
+                            : new Login(credentials.user(), credentials.secret());
+            ClientSettings settings =
+                    new ClientSettings(
+                            endpoints,
+                            sessionTtl,
+                            requestTimeout,
+                            cacheFor,
+                            longWaitThreshold,
+                            whenUnavailable,
+                            clientName,
+                            login,
+                            callbackExecutor,
+                            metrics);
+            return new RaftLockClient(ClientCore.create(settings, platform));
         }
 
         private void requireEndpoints() {
@@ -602,20 +574,6 @@ public final class RaftLockClient implements AutoCloseable {
             String nodes = endpoints.stream().map(Address::toString).collect(joining(", "));
             return "RaftLockClient.Builder[%sendpoints %s]"
                     .formatted(clientName.isEmpty() ? "" : clientName + ", ", nodes);
-        }
-
-        Request.Hello hello() {
-            return new Request.Hello(
-                    ProtocolLimits.VERSION,
-                    ProtocolLimits.NEWEST_VERSION,
-                    credentials == null
-                            ? null
-                            : new Login(credentials.user(), credentials.secret()));
-        }
-
-        ClientMetadata metadata() {
-            return new ClientMetadata(
-                    clientName, MachineName.find(), ProcessHandle.current().pid());
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.raftlock.client;
 
-import io.raftlock.protocol.ErrorCode;
-
 /**
  * Why a call was refused. More codes may be added, so a {@code switch} over them needs a default.
  */
@@ -36,32 +34,5 @@ public enum RefusalCode {
     /** The acquire was cancelled, or the awaited latch was deleted or has expired. */
     CANCELLED,
     /** The node does not understand this client: one of them is too old. */
-    INCOMPATIBLE;
-
-    static RefusalCode of(ErrorCode code) {
-        return switch (code) {
-            case BUSY, TOO_MANY_REQUESTS -> BUSY;
-            case MALFORMED, UNSUPPORTED_VERSION -> INCOMPATIBLE;
-            case DENIED -> DENIED;
-            case INVALID_NAME -> INVALID_NAME;
-            case INVALID_TTL -> INVALID_TTL;
-            case ALREADY_HELD -> ALREADY_HELD;
-            case QUEUE_FULL -> QUEUE_FULL;
-            case TOO_MANY_SESSIONS -> TOO_MANY_SESSIONS;
-            case LIMIT_REACHED -> LIMIT_REACHED;
-            case WRONG_KIND -> WRONG_KIND;
-            case DEADLOCK -> DEADLOCK;
-            case UPGRADE_NOT_ALLOWED -> UPGRADE_NOT_ALLOWED;
-            // The client handles the other codes itself. If one gets here after all, the acquire
-            // has ended and owns nothing.
-            case SESSION_EXPIRED,
-                    NOT_AVAILABLE,
-                    NOT_HOLDER,
-                    TOO_MANY_PERMITS,
-                    CANCELLED,
-                    ALREADY_COMPLETED,
-                    CHANGE_REFUSED ->
-                    CANCELLED;
-        };
-    }
+    INCOMPATIBLE
 }

@@ -7,13 +7,8 @@ package io.raftlock.client;
 public final class SessionExpiredException extends LockException {
     private final LossReason reason;
 
-    /**
-     * @param explanation of the cluster, or empty
-     */
-    SessionExpiredException(LossReason reason, String explanation) {
-        super(
-                "the session ended (%s) while this call waited for a lock, so it owns nothing; call again to wait in a new session"
-                        .formatted(Messages.of(reason, explanation)));
+    SessionExpiredException(LossReason reason, String message) {
+        super(message);
         this.reason = reason;
     }
 

@@ -3,7 +3,10 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.link.Address;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Response;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Stream;
 
 /** What users hand in: accepted and kept as it is, or refused at once. */
@@ -29,23 +31,23 @@ class BoundsTest {
     }
 
     private static long maxHold(Duration duration) {
-        return AcquireOptions.defaults().maxHold(duration).maxHoldMillis();
+        return AcquireOptions.defaults().maxHold(duration).values.maxHoldMillis;
     }
 
     @Test
     void optionsAreCopiesThatKeepTheOthers() {
         AcquireOptions one = AcquireOptions.defaults().metadata("a");
         AcquireOptions two = one.maxHold(Duration.ofSeconds(1));
-        assertThat(one.maxHoldMillis()).isZero();
-        assertThat(two.metadata()).isEqualTo("a");
-        assertThat(two.onProgress(place -> {}).maxHoldMillis()).isEqualTo(1_000);
+        assertThat(one.values.maxHoldMillis).isZero();
+        assertThat(two.values.metadata).isEqualTo("a");
+        assertThat(two.onProgress(place -> {}).values.maxHoldMillis).isEqualTo(1_000);
     }
 
     @Test
     void longTextIsRefused() {
         String longest = "\u00e9".repeat(512);
         AcquireOptions options = AcquireOptions.defaults().metadata(longest);
-        assertThat(options.metadata()).isEqualTo(longest);
+        assertThat(options.values.metadata).isEqualTo(longest);
         assertThatThrownBy(() -> options.metadata(longest + "x"))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.clientName(longest + "x"))
@@ -94,7 +96,7 @@ class BoundsTest {
     @ParameterizedTest
     @ValueSource(strings = {"host:1", "10.0.0.1:7400", "[::1]:65535", "a.example.org:80"})
     void anEndpointIsKeptAsItIs(String endpoint) {
-        assertThat(Address.parse(endpoint).orElseThrow()).hasToString(endpoint);
+        assertThat(Address.parseAll(endpoint).get(0)).hasToString(endpoint);
     }
 
     @Test
@@ -130,36 +132,6 @@ class BoundsTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void everyRefusalHasACodeForUsers(ErrorCode code) {
-        assertThat(RefusalCode.of(code)).isNotNull();
-    }
-
-    @Test
-    void pausesGrowToTheirBoundWithJitterAndStartAgain() {
-        Backoff backoff = new Backoff(100, 1_000, 2, new Random(3));
-        long[] bounds = {100, 200, 400, 800, 1_000, 1_000};
-        for (long bound : bounds) {
-            assertThat(backoff.nextNanos()).isBetween(bound / 2, bound);
-        }
-        backoff.reset();
-        assertThat(backoff.nextNanos()).isBetween(50L, 100L);
-    }
-
-    @Test
-    void aLeaseThatWasSeenToBeOverStaysOver() {
-        long ttl = 1_000_000_000;
-        long length = ttl - ttl / 100 - 10_000_000;
-        // Its end lies beyond the largest long.
-        long sent = Long.MAX_VALUE - 5;
-        Lease lease = new Lease(ttl, sent);
-        assertThat(lease.isLive(sent + length - 1)).isTrue();
-        lease.confirm(sent + 9, sent + 20);
-        lease.confirm(sent + 9, sent + 15);
-        assertThat(lease.leftNanos(sent + 9)).isEqualTo(length + 11);
-        assertThat(lease.suspectInNanos(sent + 20)).isEqualTo(ttl / 3);
-        assertThat(lease.suspectInNanos(sent + 20 + ttl / 3)).isZero();
-        assertThat(lease.isLive(sent + 20 + length)).isFalse();
-        lease.confirm(sent, sent + 100);
-        assertThat(lease.isLive(sent)).isFalse();
-        assertThat(lease.leftNanos(sent)).isZero();
+        assertThat(Errors.sessionRefused(new Response.Refused(code, "")).code()).isNotNull();
     }
 }

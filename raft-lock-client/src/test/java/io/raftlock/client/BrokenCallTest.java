@@ -7,7 +7,6 @@ import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
@@ -77,7 +76,7 @@ class BrokenCallTest extends SimulatedClient {
         RaftLockClient other =
                 builder()
                         .build(
-                                new RaftLockClient.Parts(
+                                TestPlatform.of(
                                         loop,
                                         (address, listener) -> {
                                             if (hasFailed[0]) {
@@ -86,9 +85,7 @@ class BrokenCallTest extends SimulatedClient {
                                             hasFailed[0] = true;
                                             throw new OutOfMemoryError("thrown by a test");
                                         },
-                                        () -> {},
-                                        "test"),
-                                new Random(2));
+                                        2));
         CompletableFuture<LockGrant> broken = other.lock("k").acquireAsync();
         loop.settle();
         assertBroken(broken, IllegalStateException.class);

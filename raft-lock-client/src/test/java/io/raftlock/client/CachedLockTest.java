@@ -3,6 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.client.internal.session.LockCache;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -166,8 +168,7 @@ class CachedLockTest extends CachingClient {
 
     static List<AcquireOptions> uncacheable() {
         AcquireOptions cached = UNCACHED.cacheFor(CACHE_TIME);
-        return List.of(
-                cached.maxHold(TTL), cached.minHold(TTL), cached.owner("job"), cached.patient());
+        return List.of(cached.maxHold(TTL), cached.minHold(TTL), cached.owner("job"));
     }
 
     @ParameterizedTest
@@ -177,6 +178,19 @@ class CachedLockTest extends CachingClient {
         soon(soon(lock.tryAcquireAsync(Duration.ZERO, options)).orElseThrow().releaseAsync());
         assertThat(lastAcquire().lock().terms().isCached()).isFalse();
         assertThat(isWithClient()).isFalse();
+    }
+
+    @Test
+    void theLockOfAnElectionIsNotCached() throws Exception {
+        try (SimulatedCandidate candidate =
+                new SimulatedCandidate(client, "k", loop, UNCACHED.cacheFor(CACHE_TIME))) {
+            loop.advance(Duration.ofSeconds(1));
+            assertThat(lastAcquire().lock().terms().isCached()).isFalse();
+            candidate.tick();
+            candidate.campaign.startResigning();
+            candidate.tick();
+            loop.advance(ROUND_TRIP);
+        }
     }
 
     @Test
@@ -258,7 +272,7 @@ class CachedLockTest extends CachingClient {
         assertThat(info.isCached()).isTrue();
         long last = info.lastToken().value();
         assertThat(List.of(first.value() - 1, first.value(), second.value(), last, last + 1))
-                .map(token -> TokenStatus.of(new FencingToken(token), Optional.of(info)))
+                .map(token -> Descriptions.status(new FencingToken(token), Optional.of(info)))
                 .containsExactly(
                         TokenStatus.STALE,
                         TokenStatus.CURRENT,

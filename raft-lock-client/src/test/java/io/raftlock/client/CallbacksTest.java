@@ -2,6 +2,9 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.session.SessionEvents;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.base.CallPromise;
+
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 
 /** Catches what a class logs during a test, so that nobody else sees it. */
-final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
+public final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
     private final Logger logger;
     private final Level level;
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -21,7 +21,7 @@ final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
     /**
      * @param level the least that is caught
      */
-    CaughtLog(Class<?> of, Level level) {
+    public CaughtLog(Class<?> of, Level level) {
         logger = (Logger) LoggerFactory.getLogger(of);
         this.level = level;
     }
@@ -41,11 +41,11 @@ final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
         logger.setAdditive(true);
     }
 
-    List<ILoggingEvent> events() {
+    public List<ILoggingEvent> events() {
         return events.list;
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.FutureTask;
 
 /** What a client can ask about locks that others hold. */
@@ -100,9 +99,7 @@ class DescribeTest extends ThreadedClient {
                 builder()
                         .endpoints(cluster.endpoints())
                         .requestTimeout(Duration.ofMillis(200))
-                        .build(
-                                new RaftLockClient.Parts(loop, cluster, () -> {}, "hasty"),
-                                new Random(2));
+                        .build(TestPlatform.of(loop, cluster, 2));
         assertThatThrownBy(() -> hasty.describe("k"))
                 .isInstanceOf(ClusterUnavailableException.class);
     }

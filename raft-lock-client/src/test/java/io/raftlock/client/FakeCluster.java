@@ -1,5 +1,8 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.link.Address;
+import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
@@ -144,7 +147,7 @@ final class FakeCluster implements Transport {
 
     /** Starts one more node, which does not lead. Returns its number. */
     int add(String address) {
-        nodes.add(new Node(Address.parse(address).orElseThrow()));
+        nodes.add(new Node(Address.parseAll(address).get(0)));
         return nodes.size() - 1;
     }
 

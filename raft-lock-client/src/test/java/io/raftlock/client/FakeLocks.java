@@ -1,5 +1,6 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Loop;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
+import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.calls.HeldGrant;
+import io.raftlock.client.internal.link.IoThreads;
+import io.raftlock.client.internal.link.NettyLoop;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 
 /** What the handles of all kinds of lock tell about themselves and their holders. */
 class HandlesTest extends ThreadedClient {
@@ -41,11 +45,8 @@ class HandlesTest extends ThreadedClient {
                 .doesNotContainAnyElementsOf(handles(client, "b"));
         assertThat(client.lockSet("a", "b")).isEqualTo(client.lockSet("b", "a"));
         NettyLoop otherLoop = new NettyLoop(new IoThreads(1));
-        RaftLockClient.Parts parts =
-                new RaftLockClient.Parts(
-                        otherLoop, new FakeCluster(otherLoop, 0), () -> {}, "other");
-        try (RaftLockClient other =
-                builder().endpoints(cluster.endpoints()).build(parts, new Random(2))) {
+        Platform platform = TestPlatform.of(otherLoop, new FakeCluster(otherLoop, 0), 2);
+        try (RaftLockClient other = builder().endpoints(cluster.endpoints()).build(platform)) {
             assertThat(handles).doesNotContainAnyElementsOf(handles(other, "a"));
         }
     }

@@ -90,7 +90,7 @@ class KindsTest extends SimulatedClient {
                 .extracting(acquire -> acquire.lock().owner())
                 .hasSize(2)
                 .allMatch(owner -> owner < 0)
-                .containsOnly(request.owner());
+                .containsOnly(request.values.owner);
         assertThatIllegalArgumentException().isThrownBy(() -> lock.lockWith(request));
         CompletableFuture<LockGrant> again = lock.acquireAsync(request);
         loop.advance(Duration.ofSeconds(20));

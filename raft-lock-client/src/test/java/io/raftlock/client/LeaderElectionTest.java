@@ -2,6 +2,8 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.locks.Role;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -197,7 +199,7 @@ class LeaderElectionTest extends SimulatedClient {
                 token -> {
                     starts.add(loop.nanoTime());
                     if (starts.size() == 8) {
-                        CallPromise.forThisThread()
+                        CallPromise.forThisThread(loop)
                                 .await(loop, loop.nanoTime() + Duration.ofSeconds(30).toNanos());
                     }
                 });

@@ -2,12 +2,13 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.link.Address;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /** Finding the leader, and finding it again. */
@@ -189,9 +190,7 @@ class LeaderSearchTest extends SimulatedClient {
         RaftLockClient client =
                 builder()
                         .endpoints(far.endpoints())
-                        .build(
-                                new RaftLockClient.Parts(loop, far, () -> {}, "far"),
-                                new Random(oneWayMillis));
+                        .build(TestPlatform.of(loop, far, oneWayMillis));
         CompletableFuture<LockGrant> future = client.lock("k").acquireAsync();
         assertThat(timeUntilDone(future, oneWay.multipliedBy(20))).isGreaterThan(oneWay);
         int connects = far.connects.size();

@@ -2,12 +2,14 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.link.IoThreads;
+import io.raftlock.client.internal.link.NettyLoop;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
-import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +58,7 @@ class LeftoversTest {
             client =
                     RaftLockClient.builder()
                             .endpoints(cluster.get().endpoints())
-                            .build(
-                                    new RaftLockClient.Parts(loop, cluster.get(), () -> {}, "test"),
-                                    new Random(1));
+                            .build(TestPlatform.of(loop, cluster.get(), 1));
         } catch (ExecutionException | InterruptedException failed) {
             throw new AssertionError(failed);
         }

@@ -2,6 +2,9 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.link.Address;
+import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.RequestFrame;
 
 import org.junit.jupiter.api.Test;
@@ -89,9 +92,7 @@ class LoadBalancerTest extends SimulatedClient {
         return RaftLockClient.builder()
                 .endpoints(BALANCER.toString())
                 .callbackExecutor(loop.callbackExecutor())
-                .build(
-                        new RaftLockClient.Parts(loop, this::connect, () -> {}, "test"),
-                        new Random(random.nextLong()))
+                .build(TestPlatform.of(loop, this::connect, random.nextLong()))
                 .lock("job-" + seed);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 
+import io.raftlock.client.internal.session.LongWaits;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -87,12 +89,15 @@ class LongWaitTest extends SimulatedClient {
         cluster.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         assertThat(valueOf(ends).isHeld()).isTrue();
-        lock.acquireAsync(AcquireOptions.defaults().patient());
-        try (Caller thread = new Caller(loop)) {
+        try (SimulatedCandidate candidate =
+                        new SimulatedCandidate(client, "k", loop, AcquireOptions.defaults());
+                Caller thread = new Caller(loop)) {
             FutureTask<Boolean> waits =
                     thread.start(() -> client.latch("latch", 1).await(THRESHOLD.multipliedBy(2)));
             loop.advance(THRESHOLD.multipliedBy(2));
             assertThat(thread.finish(waits)).isFalse();
+            assertThat(cluster.waiters("k")).isOne();
+            candidate.campaign.startResigning();
         }
         assertThat(log.lines()).isEmpty();
     }

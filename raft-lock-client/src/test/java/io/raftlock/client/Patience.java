@@ -1,11 +1,23 @@
 package io.raftlock.client;
 
+import java.util.concurrent.CountDownLatch;
+
 /**
  * How long tests wait for what has to come. It only ends a test that hangs, so a machine may be
  * many times slower than others. What is promised to be quick has limits of its own.
  */
-final class Patience {
-    static final int SECONDS = 120;
+public final class Patience {
+    public static final int SECONDS = 120;
 
     private Patience() {}
+
+    /** Waits for the latch; an interrupt ends the wait. */
+    /** As a callback that blocks does. */
+    public static void await(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
 }

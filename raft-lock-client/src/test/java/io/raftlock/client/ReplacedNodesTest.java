@@ -2,6 +2,7 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.link.Address;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 

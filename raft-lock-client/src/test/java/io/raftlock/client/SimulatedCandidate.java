@@ -2,6 +2,12 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.locks.Campaign;
+import io.raftlock.client.internal.locks.ClusterLock;
+import io.raftlock.client.internal.locks.Role;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -47,8 +53,12 @@ final class SimulatedCandidate implements LeaderListener, AutoCloseable {
                         (ClusterLock) client.lock(name),
                         options,
                         role.apply(this),
-                        loop,
-                        new Callbacks(loop, "test", loop.callbackExecutor()));
+                        new ClientContext(
+                                null,
+                                TestPlatform.of(loop, null, 1),
+                                new Callbacks(loop, "test", loop.callbackExecutor()),
+                                null,
+                                null));
         thread = new Caller(loop);
         thread.start(Executors.callable(campaign));
     }

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -64,8 +63,7 @@ abstract class SimulatedClient {
     }
 
     RaftLockClient build(RaftLockClient.Builder builder, long seed) {
-        return builder.build(
-                new RaftLockClient.Parts(loop, cluster, () -> {}, "test"), new Random(seed));
+        return builder.build(TestPlatform.of(loop, cluster, seed));
     }
 
     /** Closes a client as a thread of its own does, while time goes on. */

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Loop;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -13,7 +15,7 @@ import java.util.concurrent.Executor;
  * starts just below the largest long, as a monotonic clock may, so that it overflows on the way.
  * Other threads may hand tasks over, which run when the test moves the time.
  */
-final class SimulatedLoop implements Loop {
+public final class SimulatedLoop implements Loop {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
     private volatile long now = Long.MAX_VALUE - Duration.ofSeconds(3).toNanos();
@@ -108,11 +110,11 @@ final class SimulatedLoop implements Loop {
     public void shutDown() {}
 
     /** Runs what is due now. */
-    void settle() {
+    public void settle() {
         advance(Duration.ZERO);
     }
 
-    void advance(Duration time) {
+    public void advance(Duration time) {
         long end = now + time.toNanos();
         for (Task next = nextUntil(end); next != null; next = nextUntil(end)) {
             now = next.due - now > 0 ? next.due : now;
@@ -135,7 +137,7 @@ final class SimulatedLoop implements Loop {
     }
 
     /** Time passes while this process stands still: nothing runs. */
-    void pause(Duration time) {
+    public void pause(Duration time) {
         now += time.toNanos();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.locks.ThreadOwner;
 import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;

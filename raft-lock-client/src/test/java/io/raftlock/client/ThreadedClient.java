@@ -2,10 +2,12 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.internal.link.IoThreads;
+import io.raftlock.client.internal.link.NettyLoop;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -24,12 +26,7 @@ abstract class ThreadedClient {
     @BeforeEach
     void buildClient() throws Exception {
         cluster = onLoop(() -> new FakeCluster(loop, 0));
-        client =
-                builder()
-                        .endpoints(cluster.endpoints())
-                        .build(
-                                new RaftLockClient.Parts(loop, cluster, () -> {}, "test"),
-                                new Random(1));
+        client = builder().endpoints(cluster.endpoints()).build(TestPlatform.of(loop, cluster, 1));
         lock = client.lock("k");
     }
 

@@ -3,6 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.locks.OwedUnlocks;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Loop;
+
 /** A client's view of a loop that others go on using when the client is closed. */
 record Unending(Loop loop) implements Loop {
     @Override

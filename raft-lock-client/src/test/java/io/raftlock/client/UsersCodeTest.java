@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -56,7 +55,7 @@ class UsersCodeTest extends ThreadedClient {
     }
 
     private void block() {
-        CallbackThreadsTest.await(unblock);
+        Patience.await(unblock);
     }
 
     @Test
@@ -105,7 +104,7 @@ class UsersCodeTest extends ThreadedClient {
                             .thenAccept(
                                     grant -> {
                                         entered.countDown();
-                                        CallbackThreadsTest.await(entered);
+                                        Patience.await(entered);
                                         second.acquireAsync().join().release();
                                         grant.release();
                                     }));
@@ -126,10 +125,7 @@ class UsersCodeTest extends ThreadedClient {
                 super.builder()
                         .endpoints(cluster.endpoints())
                         .callbackExecutor(only)
-                        .build(
-                                new RaftLockClient.Parts(
-                                        new Unending(loop), cluster, () -> {}, "other"),
-                                new Random(2));
+                        .build(TestPlatform.of(new Unending(loop), cluster, 2));
         onLoop(() -> cluster.requestWaits = Request.Acquire.class::isInstance);
         CompletableFuture<Void> both =
                 other.lock("first")
@@ -150,10 +146,7 @@ class UsersCodeTest extends ThreadedClient {
         RaftLockClient other =
                 super.builder()
                         .endpoints(cluster.endpoints())
-                        .build(
-                                new RaftLockClient.Parts(
-                                        new Unending(loop), cluster, () -> {}, "other"),
-                                new Random(2));
+                        .build(TestPlatform.of(new Unending(loop), cluster, 2));
         blockCallbackThreads();
         long slowest = 0;
         for (int at = 0; at < 200; at++) {

@@ -76,7 +76,7 @@ public final class CommandLog implements SLF4JServiceProvider {
         /** The commands report by themselves what the client and the engine warn of. */
         @Override
         public boolean isWarnEnabled() {
-            return name.equals("io.raftlock.client.CredentialsCheck")
+            return name.equals("io.raftlock.client.internal.link.CredentialsCheck")
                     || !(name.startsWith("io.raftlock.client.") || name.startsWith("com.alipay."));
         }
 

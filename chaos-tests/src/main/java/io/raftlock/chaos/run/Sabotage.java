@@ -69,7 +69,7 @@ public final class Sabotage {
                     "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
                             List.of(
                                     new SourceChange(
-                                            "client/SessionHolds",
+                                            "client/internal/session/SessionHolds",
                                             List.of(
                                                     "Hold hold = uncached(recall.number());",
                                                     // A recall is forgotten if it finds the lock in
@@ -80,31 +80,31 @@ public final class Sabotage {
                             List.of(
                                     // The caches of sessions that are over stay in use.
                                     new SourceChange(
-                                            "client/ClientSession",
+                                            "client/internal/session/ClientSession",
                                             List.of("cache().evictAll();", "")),
                                     new SourceChange(
-                                            "client/SessionKeeper",
+                                            "client/internal/calls/AcquireRouter",
                                             List.of(
                                                     "return current == null ? null : current.cache().take(call);",
 """
-if (current != null) caches.add(current.cache());
-for (LockCache cache : caches) {
-    Hold hold = cache.take(call);
+if (current != null) sessions.add(current);
+for (ClientSession session : sessions) {
+    Hold hold = session.cache().take(call);
     if (hold != null) return hold;
 }
 return null;
 """,
-                                                    "void acquire(AcquireCall call) {",
+                                                    "private boolean admits(AcquireCall call) {",
 """
-final java.util.Set<LockCache> caches =
+final java.util.Set<ClientSession> sessions =
         new java.util.concurrent.CopyOnWriteArraySet<>();
-void acquire(AcquireCall call) {
+private boolean admits(AcquireCall call) {
 """)),
                                     new SourceChange(
-                                            "client/LockCache",
+                                            "client/internal/session/LockCache",
                                             List.of("session.suspectInNanos(now) > 0", "true")),
                                     new SourceChange(
-                                            "client/Hold",
+                                            "client/internal/hold/Hold",
                                             List.of(
                                                     "return lender.isLeaseLive(now) ?",
                                                     "return cached != null || lender.isLeaseLive(now) ?"))));

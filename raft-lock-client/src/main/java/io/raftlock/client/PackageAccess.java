@@ -1,0 +1,54 @@
+package io.raftlock.client;
+
+import io.raftlock.client.internal.base.OptionValues;
+import io.raftlock.client.internal.bridge.ApiAccess;
+
+import org.jspecify.annotations.Nullable;
+
+/** Gives the internal packages what is package-private here. */
+final class PackageAccess extends ApiAccess {
+    @Override
+    public OptionValues valuesOf(AcquireOptions options) {
+        return options.values;
+    }
+
+    @Override
+    public @Nullable UnavailablePolicy policyOf(AcquireOptions options) {
+        return options.policy;
+    }
+
+    @Override
+    public DetachedHold detachedHold(String lockName, FencingToken token, long secret) {
+        return new DetachedHold(lockName, token, secret);
+    }
+
+    @Override
+    public long secretOf(DetachedHold hold) {
+        return hold.secret();
+    }
+
+    @Override
+    public LockLostException lockLost(LossReason reason, String message) {
+        return new LockLostException(reason, message);
+    }
+
+    @Override
+    public SessionExpiredException sessionExpired(LossReason reason, String message) {
+        return new SessionExpiredException(reason, message);
+    }
+
+    @Override
+    public LockRefusedException refused(RefusalCode code, String message) {
+        return new LockRefusedException(code, message);
+    }
+
+    @Override
+    public ClusterUnavailableException unavailable(String message) {
+        return new ClusterUnavailableException(message);
+    }
+
+    @Override
+    public OutcomeUnknownException outcomeUnknown(String message) {
+        return new OutcomeUnknownException(message);
+    }
+}

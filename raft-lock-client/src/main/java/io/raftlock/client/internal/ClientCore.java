@@ -1,0 +1,40 @@
+package io.raftlock.client.internal;
+
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.calls.AcquireRouter;
+import io.raftlock.client.internal.calls.Calls;
+import io.raftlock.client.internal.calls.Queries;
+import io.raftlock.client.internal.link.Endpoints;
+import io.raftlock.client.internal.locks.Elections;
+import io.raftlock.client.internal.locks.Locks;
+
+/** The parts of a client, put together. */
+public record ClientCore(
+        String name, Locks locks, Queries queries, AcquireRouter router, Shutdown shutdown) {
+    public static ClientCore create(ClientSettings settings, Platform platform) {
+        String name =
+                settings.clientName().isEmpty() ? platform.threadName() : settings.clientName();
+        ClientContext context =
+                new ClientContext(
+                        settings,
+                        platform,
+                        new Callbacks(
+                                platform.loop(),
+                                platform.threadName() + "-callback",
+                                settings.callbackExecutor()),
+                        settings.metrics().apply(name),
+                        new Endpoints(settings.endpoints(), platform.random()));
+        AcquireRouter router = new AcquireRouter(context);
+        Calls calls = Calls.of(context, router);
+        Elections elections = new Elections(context, router.keeper());
+        return new ClientCore(
+                name,
+                new Locks(calls, elections),
+                calls.queries(),
+                router,
+                new Shutdown(context, router, elections));
+    }
+}

@@ -1,0 +1,129 @@
+package io.raftlock.client.internal.base;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * The result of one call. Settled once: by the loop with a value or a failure, or by the caller,
+ * who gives up. The first of them decides, so a grant and a timeout never both count.
+ */
+public final class CallPromise<T> {
+    private final AtomicReference<@Nullable Object> settled = new AtomicReference<>();
+    private final Runnable wake;
+
+    /** The thread that throws the exception also creates it, for its stack trace. */
+    private record Failure(Supplier<? extends RuntimeException> exception) {}
+
+    private record Value<T>(T value) {}
+
+    private enum GivenUp {
+        GIVEN_UP
+    }
+
+    private CallPromise(Runnable wake) {
+        this.wake = wake;
+    }
+
+    /** For a caller that blocks in {@link #await}. */
+    public static <T> CallPromise<T> forThisThread(Loop loop) {
+        Thread waiter = Thread.currentThread();
+        return new CallPromise<>(
+                () -> {
+                    if (Thread.currentThread() != waiter) {
+                        loop.unpark(waiter);
+                    }
+                });
+    }
+
+    /**
+     * For a caller that does not block.
+     *
+     * @param wake runs on the thread that settles the promise, and must not block
+     */
+    public static <T> CallPromise<T> withCallback(Runnable wake) {
+        return new CallPromise<>(wake);
+    }
+
+    public boolean complete(T value) {
+        return settle(new Value<>(value));
+    }
+
+    public boolean fail(Supplier<? extends RuntimeException> exception) {
+        return settle(new Failure(exception));
+    }
+
+    /** Gives up the call; false if it was settled before. */
+    public boolean giveUp() {
+        return settled.compareAndSet(null, GivenUp.GIVEN_UP);
+    }
+
+    public boolean isSettled() {
+        return settled.get() != null;
+    }
+
+    private boolean settle(Object result) {
+        boolean first = settled.compareAndSet(null, result);
+        if (first) {
+            wake.run();
+        }
+        return first;
+    }
+
+    /** Waits regardless of interrupts, and restores the interrupt flag afterwards. */
+    public void await(Loop loop) {
+        boolean interrupted = false;
+        while (!isSettled()) {
+            loop.park(this, Long.MAX_VALUE);
+            interrupted |= Thread.interrupted();
+        }
+        restore(interrupted);
+    }
+
+    /** Waits as {@link #await(Loop)} does, but not beyond the deadline on the loop's clock. */
+    public void await(Loop loop, long deadlineNanos) {
+        boolean interrupted = false;
+        for (long left = deadlineNanos - loop.nanoTime();
+                left > 0 && !isSettled();
+                left = deadlineNanos - loop.nanoTime()) {
+            loop.park(this, left);
+            interrupted |= Thread.interrupted();
+        }
+        restore(interrupted);
+    }
+
+    /**
+     * Waits until settled, until the deadline, or until interrupted; leaves the interrupt flag set.
+     */
+    public void awaitInterruptibly(Loop loop, long deadlineNanos) {
+        for (long left = deadlineNanos - loop.nanoTime();
+                left > 0 && !isSettled() && !Thread.currentThread().isInterrupted();
+                left = deadlineNanos - loop.nanoTime()) {
+            loop.park(this, left);
+        }
+    }
+
+    private static void restore(boolean interrupted) {
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Returns the value, or throws the failure.
+     *
+     * @throws IllegalStateException if it is not settled, or was given up
+     */
+    @SuppressWarnings("unchecked") // only complete() makes a Value
+    public T get() {
+        Object result = settled.get();
+        if (result instanceof Failure failure) {
+            throw failure.exception.get();
+        }
+        if (result instanceof Value<?> value) {
+            return (T) value.value;
+        }
+        throw new IllegalStateException("no result: " + result);
+    }
+}

@@ -1,0 +1,139 @@
+package io.raftlock.client.internal.base;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs user code, never on the loop, and logs what it throws. For use by any thread.
+ *
+ * <p>Without an executor from the user, callbacks run on daemon threads: as many as needed so that
+ * blocked callbacks do not delay the others. Starting thousands of them takes seconds, so events of
+ * the session and of elections have threads of their own.
+ */
+public final class Callbacks {
+    private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+
+    private final Loop loop;
+    private final CallbackThreads ownThreads;
+    private final CallbackThreads eventThreads;
+    private final @Nullable Executor usersExecutor;
+
+    /** What the loop has yet to hand over. Owned by the loop. */
+    private List<Guarded> gathered = new ArrayList<>();
+
+    public Callbacks(Loop loop, String threadName, @Nullable Executor usersExecutor) {
+        this.loop = loop;
+        ownThreads = new CallbackThreads(task -> ClientThreads.daemon(threadName, task));
+        eventThreads =
+                new CallbackThreads(task -> ClientThreads.daemon(threadName + "-event", task));
+        this.usersExecutor = usersExecutor;
+    }
+
+    public void run(Runnable usersCode) {
+        Guarded guarded = new Guarded(usersCode, ownThreads);
+        if (loop.inLoop()) {
+            handOverLater(guarded);
+        } else {
+            handOver(guarded);
+        }
+    }
+
+    /** Runs a listener of the session or of an election, ahead of other callbacks. */
+    public void runEvent(Runnable usersCode) {
+        handOver(new Guarded(usersCode, eventThreads));
+    }
+
+    /**
+     * Hands over after the loop has read all input. Answers arrive together: handed over one by
+     * one, each would wake a thread.
+     */
+    private void handOverLater(Guarded guarded) {
+        gathered.add(guarded);
+        if (gathered.size() == 1) {
+            try {
+                loop.execute(this::handOverGathered);
+            } catch (RejectedExecutionException | Error closed) {
+                handOverGathered();
+            }
+        }
+    }
+
+    private void handOverGathered() {
+        List<Guarded> batch = gathered;
+        gathered = new ArrayList<>();
+        if (usersExecutor == null) {
+            ownThreads.executeAll(batch);
+        } else {
+            batch.forEach(this::handOver);
+        }
+    }
+
+    private void handOver(Guarded guarded) {
+        Executor executor = usersExecutor == null ? guarded.threads : usersExecutor;
+        try {
+            executor.execute(guarded);
+            if (executor instanceof ExecutorService service && service.isShutdown()) {
+                // Some executors silently drop tasks after their shutdown.
+                guarded.threads.execute(guarded);
+            }
+        } catch (RuntimeException | Error refused) {
+            // The user's executor is full, shut down, or has no thread: futures must still
+            // complete.
+            LOG.debug(
+                    "the callback executor refused a task, which now runs on a thread of the client",
+                    refused);
+            guarded.threads.execute(guarded);
+        }
+    }
+
+    /**
+     * Runs once, although an executor may throw, for example because it has no thread, and still
+     * run the task. Never runs on the loop, on which all holds depend: some executors run tasks on
+     * the calling thread when they are full.
+     */
+    private final class Guarded implements Runnable {
+        private final Runnable usersCode;
+
+        /** Where it runs if not on the user's executor. */
+        private final CallbackThreads threads;
+
+        private final AtomicBoolean started = new AtomicBoolean();
+
+        Guarded(Runnable usersCode, CallbackThreads threads) {
+            this.threads = threads;
+            this.usersCode = usersCode;
+        }
+
+        @Override
+        public void run() {
+            if (loop.inLoop()) {
+                threads.execute(this);
+                return;
+            }
+            if (!started.compareAndSet(false, true)) {
+                return;
+            }
+            try {
+                usersCode.run();
+            } catch (Throwable thrown) {
+                // Throwable, because some languages throw checked exceptions without declaring
+                // them.
+                LOG.warn("a callback threw", thrown);
+            }
+        }
+    }
+
+    /** The client is closed: its own threads end as soon as they are idle. */
+    public void shutDown() {
+        ownThreads.shutDown();
+        eventThreads.shutDown();
+    }
+}

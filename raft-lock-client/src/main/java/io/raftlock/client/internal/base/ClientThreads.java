@@ -1,0 +1,41 @@
+package io.raftlock.client.internal.base;
+
+import java.security.AccessController;
+import java.security.PrivilegedAction;
+
+/**
+ * Creates the client's threads, all of them daemons. A thread may outlive the code that first
+ * needed it, such as a request or an application that a server unloads. So it keeps no reference to
+ * it: no thread-locals, class loader, protection domains or thread group.
+ */
+public final class ClientThreads {
+    private ClientThreads() {}
+
+    public static Thread daemon(String name, Runnable task) {
+        return isolated(() -> new Thread(rootGroup(), task, name, 0, false));
+    }
+
+    /**
+     * Without the privileged action, the thread would keep the protection domains of all classes on
+     * its creator's stack.
+     */
+    @SuppressWarnings({
+        "removal", // there is no other way in Java 17
+        "ThreadPriorityCheck" // otherwise the thread has the priority of its creator
+    })
+    public static Thread isolated(PrivilegedAction<Thread> creator) {
+        Thread created = AccessController.doPrivileged(creator);
+        created.setDaemon(true);
+        created.setPriority(Thread.NORM_PRIORITY);
+        created.setContextClassLoader(ClientThreads.class.getClassLoader());
+        return created;
+    }
+
+    public static ThreadGroup rootGroup() {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        for (ThreadGroup parent = root.getParent(); parent != null; parent = parent.getParent()) {
+            root = parent;
+        }
+        return root;
+    }
+}

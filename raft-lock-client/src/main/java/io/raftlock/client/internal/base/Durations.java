@@ -1,0 +1,87 @@
+package io.raftlock.client.internal.base;
+
+import io.raftlock.protocol.ProtocolLimits;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Checks, converts and formats the times that callers pass. */
+public final class Durations {
+    private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
+
+    /** Longer waits are cut to this, so that deadlines can be compared by subtraction. */
+    private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
+
+    private Durations() {}
+
+    /** Returns the duration in nanoseconds, or the nearest that a long can hold. */
+    public static long nanos(Duration duration) {
+        return TimeUnit.NANOSECONDS.convert(duration);
+    }
+
+    /** Returns the time on the loop's clock at which a wait that begins now ends. */
+    public static long deadline(Loop loop, long waitNanos) {
+        return loop.nanoTime() + Math.min(waitNanos, LONGEST_WAIT_NANOS);
+    }
+
+    /**
+     * Returns the duration.
+     *
+     * @param what names it in the exception
+     * @throws IllegalArgumentException if it is zero or negative
+     */
+    public static Duration requirePositive(Duration duration, String what) {
+        Objects.requireNonNull(duration, what);
+        if (duration.isZero() || duration.isNegative()) {
+            throw new IllegalArgumentException(
+                    "%s must be more than zero, but was %s".formatted(what, seconds(duration)));
+        }
+        return duration;
+    }
+
+    /**
+     * Converts the time that a hold may last, rounded up.
+     *
+     * @param what names the time in the exception
+     * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
+     */
+    public static long holdMillis(String what, Duration longest) {
+        if (longest.isZero() || longest.isNegative() || longest.compareTo(LONGEST_HOLD) > 0) {
+            throw new IllegalArgumentException(
+                    "%s must be more than zero and at most ten years, but was %s; without it, a hold lasts as long as the session"
+                            .formatted(what, seconds(longest)));
+        }
+        return longest.plusNanos(999_999).toMillis();
+    }
+
+    /** Checks the lifetime of a latch or of a resize, and rounds it up. */
+    public static long lifetimeMillis(Duration lifetime) {
+        Objects.requireNonNull(lifetime, "lifetime");
+        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {
+            throw new IllegalArgumentException(
+                    "a lifetime must be more than zero and at most ten years, but was "
+                            + seconds(lifetime));
+        }
+        return holdMillis("a lifetime", lifetime);
+    }
+
+    public static Duration requireCacheTime(Duration time) {
+        Objects.requireNonNull(time, "time");
+        if (time.isNegative() || time.compareTo(LONGEST_HOLD) > 0) {
+            throw new IllegalArgumentException(
+                    "cacheFor must be from zero to ten years, but was " + seconds(time));
+        }
+        return time;
+    }
+
+    /** Formats a duration in seconds. */
+    public static String seconds(Duration time) {
+        return BigDecimal.valueOf(time.getSeconds())
+                        .add(BigDecimal.valueOf(time.getNano(), 9))
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + " s";
+    }
+}

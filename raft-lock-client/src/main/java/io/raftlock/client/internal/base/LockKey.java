@@ -1,0 +1,74 @@
+package io.raftlock.client.internal.base;
+
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a thread can hold once: a name and how it is held. The read lock and the write lock of a
+ * name are two, so that a thread can hold both.
+ *
+ * @param others names of locks that are held together with that one
+ */
+public record LockKey(LockName name, LockMode mode, List<LockName> others) {
+    public LockKey(LockName name, LockMode mode) {
+        this(name, mode, List.of());
+    }
+
+    /**
+     * Returns the key of locks that are held together, whatever their order.
+     *
+     * @throws IllegalArgumentException if there is none, or there are too many
+     */
+    public static LockKey ofSet(List<LockName> names) {
+        List<LockName> all =
+                names.stream().distinct().sorted(Comparator.comparing(LockName::value)).toList();
+        if (all.isEmpty() || all.size() > ProtocolLimits.MAX_LOCKS_IN_SET) {
+            throw new IllegalArgumentException(
+                    "a set has from 1 to %d locks, not %d"
+                            .formatted(ProtocolLimits.MAX_LOCKS_IN_SET, all.size()));
+        }
+        return new LockKey(all.get(0), LockMode.MUTEX, all.subList(1, all.size()));
+    }
+
+    /** Whether it is one lock that has one holder. */
+    public boolean isSingleMutex() {
+        return mode.equals(LockMode.MUTEX) && others.isEmpty();
+    }
+
+    public boolean isSet() {
+        return !others.isEmpty();
+    }
+
+    /** Returns the write lock for a read lock and the reverse, or else this lock. */
+    public LockKey counterpart() {
+        if (mode.kind() != LockMode.Kind.READ_WRITE) {
+            return this;
+        }
+        return new LockKey(name, mode.equals(LockMode.READ) ? LockMode.WRITE : LockMode.READ);
+    }
+
+    public List<LockName> names() {
+        return Stream.concat(Stream.of(name), others.stream()).toList();
+    }
+
+    /** Returns the names as users see them. */
+    public static String labelOf(LockName name, List<LockName> others) {
+        return others.isEmpty()
+                ? name.value()
+                : Stream.concat(Stream.of(name), others.stream())
+                        .map(LockName::value)
+                        .collect(Collectors.joining(", "));
+    }
+
+    /** As in messages to users. */
+    @Override
+    public String toString() {
+        return labelOf(name, others);
+    }
+}

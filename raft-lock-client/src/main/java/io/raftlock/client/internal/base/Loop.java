@@ -1,0 +1,74 @@
+package io.raftlock.client.internal.base;
+
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The one thread that owns a client's state, its monotonic clock, and how other threads wait for
+ * it. Tests use a simulated one.
+ */
+public interface Loop {
+
+    /** Returns the time of the monotonic clock. Any thread. */
+    long nanoTime();
+
+    /**
+     * Runs the task on the loop, after all earlier ones. Any thread.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException after {@link #shutDown}
+     */
+    void execute(Runnable task);
+
+    /** Runs the task on the loop after the delay. Loop thread only. */
+    Timer schedule(Runnable task, long delayNanos);
+
+    /** Whether the caller is on the loop, where nothing may block. Any thread. */
+    boolean inLoop();
+
+    /** Runs the tasks submitted so far, then ends. Any thread. */
+    void shutDown();
+
+    /**
+     * Blocks the calling thread until it is unparked or interrupted, or the time is up. May return
+     * earlier.
+     *
+     * @param nanos {@link Long#MAX_VALUE} for no limit
+     */
+    default void park(Object blocker, long nanos) {
+        if (nanos == Long.MAX_VALUE) {
+            LockSupport.park(blocker);
+        } else {
+            LockSupport.parkNanos(blocker, nanos);
+        }
+    }
+
+    /** Ends the thread's present or next {@link #park}. Any thread. */
+    default void unpark(Thread thread) {
+        LockSupport.unpark(thread);
+    }
+
+    /** Runs a task that may block on a new thread. Any thread. */
+    default void startThread(String name, Runnable task) {
+        ClientThreads.daemon(name, task).start();
+    }
+
+    /**
+     * Refuses a blocking call on the loop, which everything depends on.
+     *
+     * @throws IllegalStateException if this is the loop thread
+     */
+    default void requireOffLoop() {
+        if (inLoop()) {
+            throw new IllegalStateException(
+                    "a blocking call was made on the client's I/O thread; give the client a"
+                            + " callback executor that does not run tasks in the calling thread");
+        }
+    }
+
+    /** A scheduled task. */
+    interface Timer {
+        Timer NONE = () -> {};
+
+        /** Loop thread only; does nothing if the task has run. */
+        void cancel();
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftlock.client.internal.bridge;
+
+import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.link.Address;
+import io.raftlock.protocol.Login;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * What a client was built with.
+ *
+ * @param clientName empty if there is none
+ * @param metrics returns the metrics of a client with that name
+ */
+public record ClientSettings(
+        List<Address> endpoints,
+        Duration sessionTtl,
+        Duration requestTimeout,
+        Duration cacheFor,
+        Duration longWaitThreshold,
+        UnavailablePolicy whenUnavailable,
+        String clientName,
+        @Nullable Login login,
+        @Nullable Executor callbackExecutor,
+        Function<String, ClientMetrics> metrics) {}

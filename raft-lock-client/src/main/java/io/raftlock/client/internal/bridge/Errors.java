@@ -1,0 +1,224 @@
+package io.raftlock.client.internal.bridge;
+
+import io.raftlock.client.ClusterUnavailableException;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.OutcomeUnknownException;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.client.SessionExpiredException;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.link.ResponseText;
+import io.raftlock.client.internal.link.SearchLog;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Response;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+
+/** The exceptions that callers get, with their texts. */
+public final class Errors {
+    private Errors() {}
+
+    /**
+     * Describes a loss.
+     *
+     * @param explanation of the cluster, or empty
+     */
+    public static String of(LossReason reason, String explanation) {
+        return explanation.isEmpty() ? reason.toString() : reason + ": " + explanation;
+    }
+
+    public static LockLostException lockLost(String lockName, LossReason reason) {
+        return lockLost(lockName, reason, "");
+    }
+
+    public static LockLostException lockLost(
+            String lockName, LossReason reason, String explanation) {
+        return ApiAccess.get()
+                .lockLost(
+                        reason,
+                        "the lock \"%s\" was lost before it was released (%s); others may have held it since, so check what was done under it"
+                                .formatted(lockName, of(reason, explanation)));
+    }
+
+    public static SessionExpiredException sessionExpired(LossReason reason, String explanation) {
+        return ApiAccess.get()
+                .sessionExpired(
+                        reason,
+                        "the session ended (%s) while this call waited for a lock, so it owns nothing; call again to wait in a new session"
+                                .formatted(of(reason, explanation)));
+    }
+
+    public static LockRefusedException refusal(LockName name, Response.Refused refused) {
+        return ApiAccess.get()
+                .refused(
+                        codeOf(refused.code()),
+                        "the cluster refused the lock \"%s\": %s"
+                                .formatted(name, ResponseText.of(refused) + advice(refused)));
+    }
+
+    /** Returns the exception for an acquire that the cluster has refused. */
+    public static RuntimeException refusal(LockRequest lock, Response.Refused refused) {
+        LockMode mode = lock.mode();
+        ErrorCode code = refused.code();
+        if (code == ErrorCode.TOO_MANY_PERMITS) {
+            return new IllegalArgumentException(
+                    "%d permits of the semaphore \"%s\" cannot be acquired: %s"
+                            .formatted(mode.permits(), lock.name(), refused.message()));
+        }
+        if (code == ErrorCode.UNSUPPORTED_VERSION && mode.permits() > mode.limit()) {
+            // An old cluster cannot judge the request, so the declared number decides.
+            return impossiblePermits(lock.name(), mode.limit(), mode.permits());
+        }
+        return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
+                ? latchEnded(lock.name())
+                : refusal(lock.name(), refused);
+    }
+
+    public static IllegalArgumentException impossiblePermits(
+            LockName name, int declared, int wanted) {
+        return new IllegalArgumentException(
+                "the semaphore \"%s\" has %d permits, so %d cannot be acquired"
+                        .formatted(name, declared, wanted));
+    }
+
+    public static LockRefusedException latchEnded(LockName name) {
+        return ApiAccess.get()
+                .refused(
+                        RefusalCode.CANCELLED,
+                        "the latch \"%s\" was deleted or reached the end of its lifetime before it opened"
+                                .formatted(name));
+    }
+
+    public static LockRefusedException tooOld(String action, LockName name) {
+        return ApiAccess.get()
+                .refused(
+                        RefusalCode.INCOMPATIBLE,
+                        "the cluster is too old to %s \"%s\"; upgrade all its nodes"
+                                .formatted(action, name));
+    }
+
+    private static String advice(Response.Refused refused) {
+        if (refused.code() == ErrorCode.WRONG_KIND) {
+            return "; use a name for one kind of lock only, and a semaphore with the same number of"
+                    + " permits everywhere";
+        }
+        return refused.code() == ErrorCode.UPGRADE_NOT_ALLOWED
+                ? " while another reader waits for that; release the read lock first"
+                : "";
+    }
+
+    /** For a thread that wants a lock that it holds alone or in another set. */
+    public static LockRefusedException overlap(LockName name, LockKey held, LockKey wanted) {
+        return ApiAccess.get()
+                .refused(
+                        RefusalCode.ALREADY_HELD,
+                        "this thread already holds the lock \"%s\"%s; unlock that before locking %s"
+                                .formatted(
+                                        name,
+                                        held.isSet() ? " in the set \"" + held + "\"" : "",
+                                        wanted.isSet()
+                                                ? "the set \"" + wanted + "\""
+                                                : "it alone"));
+    }
+
+    public static IllegalStateException closed() {
+        return new IllegalStateException(
+                "this client is closed; build a new one to use locks again");
+    }
+
+    public static IllegalMonitorStateException released(LockName name) {
+        return new IllegalMonitorStateException(
+                "this grant of the lock \"%s\" has been released".formatted(name));
+    }
+
+    /** For a call that failed inside the client; whatever it acquired has been given back. */
+    public static IllegalStateException internalError(Throwable cause) {
+        return new IllegalStateException(
+                "an internal error of the client ended this call: " + cause, cause);
+    }
+
+    public static OutcomeUnknownException releaseFailed(LockName name, Throwable cause) {
+        OutcomeUnknownException thrown =
+                ApiAccess.get()
+                        .outcomeUnknown(
+                                "an internal error of the client ended the release of the lock \"%s\": %s; the lock is free at the latest when the session ends"
+                                        .formatted(name, cause));
+        thrown.initCause(cause);
+        return thrown;
+    }
+
+    public static LockRefusedException sessionRefused(Response.Refused refused) {
+        return ApiAccess.get()
+                .refused(
+                        codeOf(refused.code()),
+                        "the cluster refused to open a session, which every lock needs: "
+                                + ResponseText.of(refused));
+    }
+
+    public static OutcomeUnknownException releaseUnconfirmed(LockName name) {
+        return ApiAccess.get()
+                .outcomeUnknown(
+                        "the client was closed before the cluster confirmed the release of the lock \"%s\"; it is free at the latest when the session expires"
+                                .formatted(name));
+    }
+
+    public static OutcomeUnknownException commandUnconfirmed(LockName name) {
+        return ApiAccess.get()
+                .outcomeUnknown(
+                        "the cluster has not confirmed the change of \"%s\", which may have taken effect or still do so"
+                                .formatted(name));
+    }
+
+    public static ClusterUnavailableException unavailable(Duration tried, String nodes) {
+        return ApiAccess.get().unavailable(SearchLog.noAnswer(tried, nodes));
+    }
+
+    public static LockRefusedException tooManyCalls(int most) {
+        return ApiAccess.get()
+                .refused(
+                        RefusalCode.BUSY,
+                        "%d calls of this client are waiting for locks, which is the limit; call again later"
+                                .formatted(most));
+    }
+
+    private static RefusalCode codeOf(ErrorCode code) {
+        return switch (code) {
+            case BUSY, TOO_MANY_REQUESTS -> RefusalCode.BUSY;
+            case MALFORMED, UNSUPPORTED_VERSION -> RefusalCode.INCOMPATIBLE;
+            case DENIED -> RefusalCode.DENIED;
+            case INVALID_NAME -> RefusalCode.INVALID_NAME;
+            case INVALID_TTL -> RefusalCode.INVALID_TTL;
+            case ALREADY_HELD -> RefusalCode.ALREADY_HELD;
+            case QUEUE_FULL -> RefusalCode.QUEUE_FULL;
+            case TOO_MANY_SESSIONS -> RefusalCode.TOO_MANY_SESSIONS;
+            case LIMIT_REACHED -> RefusalCode.LIMIT_REACHED;
+            case WRONG_KIND -> RefusalCode.WRONG_KIND;
+            case DEADLOCK -> RefusalCode.DEADLOCK;
+            case UPGRADE_NOT_ALLOWED -> RefusalCode.UPGRADE_NOT_ALLOWED;
+            // The client handles the other codes itself. If one gets here after all, the acquire
+            // has ended and owns nothing.
+            case SESSION_EXPIRED,
+                    NOT_AVAILABLE,
+                    NOT_HOLDER,
+                    TOO_MANY_PERMITS,
+                    CANCELLED,
+                    ALREADY_COMPLETED,
+                    CHANGE_REFUSED ->
+                    RefusalCode.CANCELLED;
+        };
+    }
+
+    /** Reports an interrupt where no checked exception may be thrown, and sets the flag again. */
+    public static CancellationException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        CancellationException thrown =
+                new CancellationException("interrupted while waiting for a lock; nothing is held");
+        thrown.initCause(cause);
+        return thrown;
+    }
+}

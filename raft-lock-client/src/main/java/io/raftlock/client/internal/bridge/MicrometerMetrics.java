@@ -1,0 +1,233 @@
+package io.raftlock.client.internal.bridge;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.protocol.LockRequest;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/**
+ * The meters of a client in a registry of the program. No other class loads those of Micrometer,
+ * which need not be there. Any thread.
+ */
+public final class MicrometerMetrics implements ClientMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(MicrometerMetrics.class);
+    private static final String PREFIX = "raftlock.client.";
+    private static final String CONNECTED = PREFIX + "connected";
+    private static final String CLIENT = "client";
+
+    private final MeterRegistry registry;
+    private final Function<? super String, String> lockTag;
+    private final Tags tags;
+    private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
+    private final Map<String, LockMeters> locks = new ConcurrentHashMap<>();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger held = new AtomicInteger();
+    private final AtomicInteger cached = new AtomicInteger();
+    private final AtomicInteger connected = new AtomicInteger();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private boolean isClosed;
+
+    /**
+     * @param lockTag returns the value of the tag {@code lock} for the name of a lock
+     */
+    private MicrometerMetrics(
+            MeterRegistry registry, Function<? super String, String> lockTag, String client) {
+        this.registry = registry;
+        this.lockTag = lockTag;
+        this.tags = Tags.of(CLIENT, client);
+    }
+
+    /** Adds the meters of a client to the registry, which must not refuse them. */
+    public static ClientMetrics create(
+            MeterRegistry registry, Function<? super String, String> lockTag, String clientName) {
+        // Clients with one name would share meters, and the first to close would remove them.
+        synchronized (MicrometerMetrics.class) {
+            String client = clientName;
+            for (int number = 2; isUsed(registry, client); number++) {
+                client = clientName + "-" + number;
+            }
+            MicrometerMetrics created = new MicrometerMetrics(registry, lockTag, client);
+            created.addGauges();
+            return created;
+        }
+    }
+
+    private static boolean isUsed(MeterRegistry registry, String client) {
+        return registry.find(CONNECTED).tag(CLIENT, client).meter() != null;
+    }
+
+    private void addGauges() {
+        addGauge(CONNECTED, connected, "1 while a leader serves the client, otherwise 0");
+        addGauge(PREFIX + "waiting", waiting, "Calls that wait for a lock now");
+        addGauge(PREFIX + "held", held, "Locks that the client holds now");
+        addGauge(PREFIX + "cached", cached, "Locks that stay with the client and are not in use");
+    }
+
+    private void addGauge(String name, AtomicInteger value, String description) {
+        meters.add(
+                Gauge.builder(name, value, AtomicInteger::get)
+                        .tags(tags)
+                        .description(description)
+                        .register(registry));
+    }
+
+    /** The meters of the locks that share a tag. */
+    private final class LockMeters {
+        private final Map<Outcome, Timer> acquires = new EnumMap<>(Outcome.class);
+        private final Map<LossReason, Counter> losses = new EnumMap<>(LossReason.class);
+        private final Timer holds;
+        private final Counter cacheHits;
+
+        LockMeters(String lock) {
+            Tags all = tags.and("lock", lock);
+            for (Outcome outcome : Outcome.values()) {
+                acquires.put(
+                        outcome,
+                        add(
+                                Timer.builder(PREFIX + "acquires")
+                                        .tags(all.and("outcome", lowerCase(outcome)))
+                                        .description("Time from the call to its result")
+                                        .register(registry)));
+            }
+            for (LossReason reason : LossReason.values()) {
+                if (reason != LossReason.CLIENT_CLOSED) {
+                    losses.put(
+                            reason,
+                            add(
+                                    Counter.builder(PREFIX + "losses")
+                                            .tags(all.and("reason", lowerCase(reason)))
+                                            .description("Locks that were lost while held")
+                                            .register(registry)));
+                }
+            }
+            cacheHits =
+                    add(
+                            Counter.builder(PREFIX + "cache.hits")
+                                    .tags(all)
+                                    .description(
+                                            "Acquires of locks that had stayed with the client")
+                                    .register(registry));
+            holds =
+                    add(
+                            Timer.builder(PREFIX + "holds")
+                                    .tags(all)
+                                    .description("Time from the grant to the end of the hold")
+                                    .register(registry));
+        }
+
+        private <M extends Meter> M add(M meter) {
+            meters.add(meter);
+            return meter;
+        }
+    }
+
+    private static String lowerCase(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void waiting() {
+        waiting.incrementAndGet();
+    }
+
+    @Override
+    public void acquired(LockRequest lock, Outcome outcome, long nanos) {
+        waiting.decrementAndGet();
+        LockMeters found = metersOf(lock);
+        if (found != null) {
+            record(found.acquires.get(outcome), nanos);
+        }
+    }
+
+    @Override
+    public void held(int change) {
+        held.addAndGet(change);
+    }
+
+    @Override
+    public void cached(int change) {
+        cached.addAndGet(change);
+    }
+
+    @Override
+    public void cacheHit(LockRequest lock) {
+        LockMeters found = metersOf(lock);
+        if (found != null) {
+            found.cacheHits.increment();
+        }
+    }
+
+    @Override
+    public void heldFor(LockRequest lock, long nanos) {
+        LockMeters found = metersOf(lock);
+        if (found != null) {
+            record(found.holds, nanos);
+        }
+    }
+
+    private static void record(@Nullable Timer timer, long nanos) {
+        if (timer != null) {
+            timer.record(nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    @Override
+    public void lost(LockRequest lock, LossReason reason) {
+        LockMeters found = metersOf(lock);
+        Counter counter = found == null ? null : found.losses.get(reason);
+        if (counter != null) {
+            counter.increment();
+        }
+    }
+
+    @Override
+    public void connected(boolean isConnected) {
+        connected.set(isConnected ? 1 : 0);
+    }
+
+    /** Returns null if there are none: whatever the program's code does, its locks must work. */
+    private @Nullable LockMeters metersOf(LockRequest lock) {
+        try {
+            String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
+            LockMeters found = locks.get(tag);
+            return found == null ? addMeters(tag) : found;
+        } catch (RuntimeException | Error thrown) {
+            if (hasWarned.compareAndSet(false, true)) {
+                LOG.warn("the lock \"{}\" has no meters", lock.name(), thrown);
+            }
+            return null;
+        }
+    }
+
+    private synchronized @Nullable LockMeters addMeters(String tag) {
+        return isClosed ? null : locks.computeIfAbsent(tag, LockMeters::new);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        List.copyOf(meters).forEach(registry::remove);
+        meters.clear();
+    }
+}

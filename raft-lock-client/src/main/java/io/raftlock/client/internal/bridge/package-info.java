@@ -1,0 +1,8 @@
+/**
+ * Between the API and the rest: settings and the platform come in; exceptions, descriptions and
+ * metrics go out.
+ */
+@NullMarked
+package io.raftlock.client.internal.bridge;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package io.raftlock.client.internal.calls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The future of an acquire, or a stage made from it. Ending a stage also cancels the acquire while
+ * that still waits: the function that was to use and release the grant will not run, and the lock
+ * would never be released. Stages in between are left alone, because their functions may be running
+ * under the lock.
+ *
+ * <p>A thread that waits for the acquire itself also completes it: if it is a callback, all
+ * callback threads may be waiting in the same way.
+ */
+final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+    /** For stages: they complete where user code runs. */
+    private static final CompletableFuture<Runnable> NO_COMPLETER =
+            CompletableFuture.completedFuture(AcquireFuture::doNothing);
+
+    /** The stage by which the client itself observes the end. */
+    private static final int OWN_DEPENDENTS = 1;
+
+    private final @Nullable AcquireFuture<?> acquire;
+
+    /** Provides the task that completes this future, once there is one. Never handed out. */
+    private final CompletableFuture<Runnable> completer;
+
+    AcquireFuture() {
+        this(null, new CompletableFuture<>());
+    }
+
+    private AcquireFuture(
+            @Nullable AcquireFuture<?> acquire, CompletableFuture<Runnable> completer) {
+        this.acquire = acquire;
+        this.completer = completer;
+    }
+
+    /**
+     * Sets the task that completes this future. It may run at once, more than once, and on any
+     * thread that may run user code. Wakes waiting threads and runs nothing itself.
+     */
+    void setCompleter(Runnable task) {
+        completer.complete(task);
+    }
+
+    @Override
+    public T join() {
+        if (!isDone()) {
+            completeUnlessObserved(completer.join());
+        }
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        if (!isDone()) {
+            completeUnlessObserved(completer.get());
+        }
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long start = System.nanoTime();
+        if (!isDone()) {
+            completeUnlessObserved(completer.get(timeout, unit));
+        }
+        return super.get(unit.toNanos(timeout) - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+    }
+
+    private static void doNothing() {}
+
+    /** Dependents must run where callbacks do, not on a thread that waits for something else. */
+    private void completeUnlessObserved(Runnable task) {
+        if (getNumberOfDependents() <= OWN_DEPENDENTS) {
+            task.run();
+        }
+    }
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        return new AcquireFuture<>(acquire == null ? this : acquire, NO_COMPLETER);
+    }
+
+    /** Returns a future that others can end without ending this one. */
+    @Override
+    public CompletableFuture<T> copy() {
+        return minimalCompletionStage().toCompletableFuture();
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        setCompleter(AcquireFuture::doNothing);
+        return cancelAcquireIf(super.cancel(mayInterruptIfRunning));
+    }
+
+    @Override
+    public boolean complete(T value) {
+        setCompleter(AcquireFuture::doNothing);
+        return cancelAcquireIf(super.complete(value));
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        setCompleter(AcquireFuture::doNothing);
+        return cancelAcquireIf(super.completeExceptionally(failure));
+    }
+
+    /**
+     * Cancels the acquire if this is a stage that was ended explicitly. Not called for a stage that
+     * completes because its predecessor has.
+     */
+    private boolean cancelAcquireIf(boolean ended) {
+        if (ended && acquire != null) {
+            acquire.cancel(false);
+        }
+        return ended;
+    }
+}

@@ -1,0 +1,235 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.ExtendCall;
+import io.raftlock.client.internal.request.NumberedRequest;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.session.ClientSession;
+import io.raftlock.client.internal.session.SessionKeeper;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * Decides who serves an acquire: the cache, the session, this client alone, or nobody, because of
+ * an outage or because the client is closing. Owned by the loop.
+ */
+public final class AcquireRouter implements SessionKeeper.Owner {
+    private final Loop loop;
+    private final Outage outage;
+    private final LocalHolds localHolds;
+    private final SessionKeeper keeper;
+
+    /** Work that closing waits for, and that may need take-ups. Any thread. */
+    private final AtomicInteger unfinishedWork = new AtomicInteger();
+
+    private Stage stage = Stage.OPEN;
+
+    private enum Stage {
+        OPEN,
+        /** Only take-ups are served, while there is unfinished work. */
+        DRAINING,
+        /** No acquire is served. */
+        CLOSING
+    }
+
+    public AcquireRouter(ClientContext context) {
+        loop = context.loop();
+        outage = new Outage(loop, context.endpoints(), context.settings().requestTimeout());
+        localHolds = new LocalHolds(loop, context.callbacks(), this::submit);
+        keeper = new SessionKeeper(context, this);
+    }
+
+    /** Any thread. */
+    public SessionKeeper keeper() {
+        return keeper;
+    }
+
+    /** Returns a hold for the call if its lock has stayed with this client, or null. Any thread. */
+    @Nullable Hold takeCached(AcquireCall call) {
+        ClientSession current = keeper.session();
+        return current == null ? null : current.cache().take(call);
+    }
+
+    void acquire(AcquireCall call) {
+        if (!admits(call)) {
+            call.fail(Errors::closed);
+        } else if (!call.promise().isSettled()) {
+            call.startTimer(loop, () -> giveUp(call));
+            submit(call);
+        }
+    }
+
+    private boolean admits(AcquireCall call) {
+        return switch (stage) {
+            case OPEN -> true;
+            case DRAINING -> call.isTakeUp() && unfinishedWork.get() > 0;
+            case CLOSING -> false;
+        };
+    }
+
+    private void submit(AcquireCall call) {
+        if (call.promise().isSettled() || localHolds.await(call)) {
+            return;
+        }
+        // Also for a call that is refused: the next one may be served then.
+        ClientSession current = keeper.liveSession();
+        if (current.cache().serve(call)) {
+            return;
+        }
+        if (outage.isLocal(call)) {
+            submitLocally(current, call);
+        } else if (!outage.refuse(call)) {
+            current.acquire(call);
+        }
+    }
+
+    /**
+     * Grants the lock here, unless another owner in this client has it, may get it or relies on it.
+     */
+    private void submitLocally(ClientSession current, AcquireCall call) {
+        if (current.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
+            boolean unused = outage.fail(call);
+        } else {
+            localHolds.grant(call);
+        }
+    }
+
+    void giveUp(AcquireCall call) {
+        call.cancelTimer();
+        localHolds.giveUp(call);
+        NumberedRequest.Session in = call.session();
+        if (in != null) {
+            in.giveUp(call);
+        }
+    }
+
+    /** Returns a lock to whoever has granted it. */
+    void release(ReleaseCall call) {
+        if (call.hold().lender() instanceof ClientSession session) {
+            session.release(call);
+        } else {
+            localHolds.release(call);
+        }
+    }
+
+    void extend(ExtendCall call) {
+        if (call.hold().lender() instanceof ClientSession session) {
+            session.extend(call);
+        } else {
+            localHolds.extend(call);
+        }
+    }
+
+    // -- outages
+
+    @Override
+    public void unserved() {
+        outage.begin(this::outageKnown);
+    }
+
+    @Override
+    public void served() {
+        outage.end();
+    }
+
+    @Override
+    public void holdLost(Hold hold) {
+        localHolds.remember(hold);
+    }
+
+    @Override
+    public void resubmit(AcquireCall call) {
+        submit(call);
+    }
+
+    @Override
+    public boolean needsSession() {
+        return outage.hasRefused() && stage == Stage.OPEN;
+    }
+
+    /** The outage is known: calls that do not wait for its end are refused or served here. */
+    private void outageKnown() {
+        failWaiting(outage::refuse);
+        ClientSession current = keeper.session();
+        if (current == null) {
+            return;
+        }
+        List<AcquireCall> local = current.waitingCalls().stream().filter(outage::isLocal).toList();
+        // What the cluster has received, it may still grant.
+        local.stream().filter(AcquireCall::wasSent).forEach(outage::fail);
+        local.forEach(current::giveUp);
+        local.stream().filter(call -> !call.wasSent()).forEach(this::submit);
+    }
+
+    /**
+     * @param fail fails a call if it should, and returns whether it did
+     */
+    private void failWaiting(Predicate<AcquireCall> fail) {
+        ClientSession current = keeper.session();
+        if (current != null) {
+            current.waitingCalls().stream().filter(fail).forEach(this::giveUp);
+        }
+        localHolds.waiting().stream().filter(fail).forEach(this::giveUp);
+    }
+
+    // -- closing
+
+    /** Any thread. */
+    public void delayCloseUntil(CompletionStage<?> work) {
+        unfinishedWork.incrementAndGet();
+        CompletionStage<?> unused =
+                work.whenComplete((result, failure) -> unfinishedWork.decrementAndGet());
+    }
+
+    /** Refuses all further acquires, and fails those that wait. */
+    public void drain() {
+        if (stage == Stage.OPEN) {
+            stage = Stage.DRAINING;
+        }
+        failWaiting(call -> !admits(call) && call.fail(Errors::closed));
+        ClientSession current = keeper.session();
+        if (current != null) {
+            current.cache().evictAll();
+        }
+    }
+
+    /**
+     * Refuses all further acquires, and cancels take-ups that are under way: the end of the session
+     * would release what they took, whereas a cancel restores the reservation.
+     *
+     * @return whether such a cancel waits for its answer
+     */
+    public boolean cancelTakeUps() {
+        stage = Stage.CLOSING;
+        ClientSession current = keeper.session();
+        if (current == null) {
+            return false;
+        }
+        current.cancelTakeUps();
+        return current.isCancellingTakeUp();
+    }
+
+    /** Whether nothing is held and no release or command is under way. */
+    public boolean isIdle() {
+        ClientSession current = keeper.session();
+        return unfinishedWork.get() == 0
+                && localHolds.isIdle()
+                && (current == null || current.isIdle());
+    }
+
+    /** Ends all holds and the session; see {@link SessionKeeper#close}. */
+    public void close(Runnable afterwards) {
+        stage = Stage.CLOSING;
+        localHolds.close();
+        keeper.close(afterwards);
+    }
+}

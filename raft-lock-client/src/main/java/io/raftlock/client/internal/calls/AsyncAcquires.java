@@ -1,0 +1,117 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.ClientMetrics;
+import io.raftlock.client.internal.hold.AcquireSpec;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.AcquireCall.WaitMode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** Acquires that complete futures. For use by any thread. */
+public final class AsyncAcquires {
+    private final ClientContext context;
+    private final Loop loop;
+    private final AcquireHandover handover;
+    private final HoldCalls holds;
+
+    AsyncAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
+        this.context = context;
+        this.loop = context.loop();
+        this.handover = handover;
+        this.holds = holds;
+    }
+
+    public CompletableFuture<LockGrant> acquireAsync(AcquireSpec spec) {
+        AcquireFuture<LockGrant> future = new AcquireFuture<>();
+        AsyncCall<LockGrant> call =
+                new AsyncCall<>(
+                        future,
+                        grant ->
+                                grant.orElseThrow(
+                                        () -> AcquireHandover.endedEarly(spec.lock().name())));
+        call.start(spec, WaitMode.UNLIMITED, null);
+        return future;
+    }
+
+    public CompletableFuture<Optional<LockGrant>> tryAsync(AcquireSpec spec, long nanos) {
+        AcquireFuture<Optional<LockGrant>> future = new AcquireFuture<>();
+        AsyncCall<Optional<LockGrant>> call = new AsyncCall<>(future, grant -> grant);
+        if (nanos > 0) {
+            call.start(
+                    spec,
+                    handover.waitModeFor(nanos),
+                    new AcquireCall.Timeout(Durations.deadline(loop, nanos), null));
+        } else {
+            call.start(
+                    spec,
+                    WaitMode.NONE,
+                    new AcquireCall.Timeout(context.requestDeadline(), context::unavailable));
+        }
+        return future;
+    }
+
+    private static void releaseUnwanted(LockGrant grant) {
+        CompletableFuture<Void> unused = grant.releaseAsync();
+    }
+
+    /** Connects a future with an acquire: whichever is settled first settles the other. */
+    private final class AsyncCall<T> {
+        private final AcquireFuture<T> future;
+        private final Function<Optional<LockGrant>, T> result;
+        private final CallPromise<Optional<Hold>> promise =
+                CallPromise.withCallback(this::onSettled);
+        private final AtomicBoolean isCompleted = new AtomicBoolean();
+
+        AsyncCall(AcquireFuture<T> future, Function<Optional<LockGrant>, T> result) {
+            this.future = future;
+            this.result = result;
+        }
+
+        void start(AcquireSpec spec, WaitMode waitMode, AcquireCall.@Nullable Timeout timeout) {
+            AcquireCall call = handover.newCall(spec, waitMode, promise, timeout);
+            if (timeout != null) {
+                handover.reportOutage(call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
+            }
+            // Also when the user completes the future, by cancel() or otherwise.
+            CompletableFuture<T> unused =
+                    future.whenComplete(
+                            (any, thrown) ->
+                                    handover.giveUp(call, ClientMetrics.Outcome.CANCELLED));
+            handover.submit(call);
+        }
+
+        private void onSettled() {
+            context.callbacks().run(this::completeFuture);
+            future.setCompleter(this::completeFuture);
+        }
+
+        private void completeFuture() {
+            if (!isCompleted.compareAndSet(false, true)) {
+                return;
+            }
+            Optional<LockGrant> grant;
+            T value;
+            try {
+                grant = AcquireHandover.stillHeld(promise).map(HeldGrant.factory(holds));
+                value = result.apply(grant);
+            } catch (RuntimeException failure) {
+                future.completeExceptionally(failure);
+                return;
+            }
+            if (!future.complete(value)) {
+                grant.ifPresent(AsyncAcquires::releaseUnwanted);
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.ClientMetrics;
+import io.raftlock.client.internal.hold.AcquireSpec;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.AcquireCall.WaitMode;
+import io.raftlock.client.internal.request.RoundTrip;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Acquires whose callers block until they are settled. For use by any thread. */
+public final class BlockingAcquires {
+    private final ClientContext context;
+    private final Loop loop;
+    private final AcquireHandover handover;
+    private final HoldCalls holds;
+
+    BlockingAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
+        this.context = context;
+        this.loop = context.loop();
+        this.handover = handover;
+        this.holds = holds;
+    }
+
+    /** Takes up a detached hold; empty if it is over or somebody else has. */
+    public Optional<LockGrant> takeUp(AcquireSpec spec) {
+        AcquireCall call = askOnce(spec);
+        Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
+        if (hold.isEmpty() && call.promise().get().isPresent()) {
+            // Its maxHold was over before this thread ran. A cancel restores the reservation.
+            handover.cancel(call);
+        }
+        return hold.map(HeldGrant.factory(holds));
+    }
+
+    /** Waits for the lock regardless of interrupts. */
+    public Hold acquire(AcquireSpec spec) {
+        AcquireCall call = submit(spec, WaitMode.UNLIMITED);
+        call.promise().await(loop);
+        return granted(call);
+    }
+
+    /** Waits for the lock until interrupted; leaves the interrupt flag set. */
+    public Hold acquireInterruptibly(AcquireSpec spec) throws InterruptedException {
+        AcquireCall call = submit(spec, WaitMode.UNLIMITED);
+        call.promise().awaitInterruptibly(loop, Durations.deadline(loop, Long.MAX_VALUE));
+        if (handover.giveUp(call, ClientMetrics.Outcome.CANCELLED)) {
+            throw new InterruptedException();
+        }
+        return granted(call);
+    }
+
+    /** Tries once, without waiting in the queue and regardless of interrupts. */
+    public Optional<Hold> tryOnce(AcquireSpec spec) {
+        return AcquireHandover.stillHeld(askOnce(spec).promise());
+    }
+
+    /** Returns the call once the cluster has settled it. */
+    private AcquireCall askOnce(AcquireSpec spec) {
+        AcquireCall call = submit(spec, WaitMode.NONE);
+        call.promise().await(loop, context.requestDeadline());
+        if (handover.giveUp(call, ClientMetrics.Outcome.FAILED)) {
+            throw context.unavailable();
+        }
+        return call;
+    }
+
+    /**
+     * Waits for the lock for a limited time or until interrupted; leaves the interrupt flag set.
+     */
+    public Optional<Hold> tryFor(AcquireSpec spec, long nanos) throws InterruptedException {
+        if (nanos <= 0) {
+            return tryOnce(spec);
+        }
+        long deadline = Durations.deadline(loop, nanos);
+        loop.requireOffLoop();
+        AcquireCall call =
+                handover.newCall(
+                        spec, handover.waitModeFor(nanos), CallPromise.forThisThread(loop), null);
+        handover.reportOutage(call, nanos);
+        handover.submit(call);
+        call.promise().awaitInterruptibly(loop, deadline);
+        if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
+            awaitFirstAnswer(call, deadline);
+        }
+        boolean isInterrupted = loop.nanoTime() - deadline < 0;
+        if (!handover.giveUp(
+                call,
+                isInterrupted ? ClientMetrics.Outcome.CANCELLED : ClientMetrics.Outcome.TIMEOUT)) {
+            return AcquireHandover.stillHeld(call.promise());
+        }
+        if (isInterrupted) {
+            throw new InterruptedException();
+        }
+        if (spec.options().failsIfUnavailable) {
+            throw context.unavailable(Duration.ofNanos(nanos));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Waits a little longer if the first answer may still arrive. The loop knows, and otherwise
+     * ends the call.
+     */
+    private void awaitFirstAnswer(AcquireCall call, long deadline) {
+        try {
+            loop.execute(() -> call.timedOut(loop));
+        } catch (RejectedExecutionException closed) {
+            return;
+        }
+        call.promise().awaitInterruptibly(loop, deadline + RoundTrip.LONGEST_GRACE_NANOS);
+    }
+
+    private static Hold granted(AcquireCall call) {
+        return AcquireHandover.stillHeld(call.promise())
+                .orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
+    }
+
+    private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {
+        loop.requireOffLoop();
+        AcquireCall call = handover.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
+        handover.submit(call);
+        return call;
+    }
+}

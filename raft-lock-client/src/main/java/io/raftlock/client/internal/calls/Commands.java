@@ -1,0 +1,118 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.ClusterUnavailableException;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.OutcomeUnknownException;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.request.CommandCall;
+import io.raftlock.client.internal.request.NumberedRequest;
+import io.raftlock.client.internal.session.SessionKeeper;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.util.concurrent.RejectedExecutionException;
+
+/** Changes what no session owns: permits of semaphores, and latches. Any thread. */
+public final class Commands {
+    private final Loop loop;
+    private final ClientContext context;
+    private final SessionKeeper keeper;
+
+    Commands(ClientContext context, SessionKeeper keeper) {
+        this.loop = context.loop();
+        this.context = context;
+        this.keeper = keeper;
+    }
+
+    /**
+     * Has the cluster carry out a command once, and returns the answer. Regardless of interrupts.
+     *
+     * @throws ClusterUnavailableException if the command could not be sent in time: it has no
+     *     effect
+     * @throws OutcomeUnknownException if it was sent and there is no answer in time
+     * @throws LockRefusedException if the cluster refuses it
+     */
+    public Response run(LockName name, CommandCall.Factory request) {
+        return accepted(name, ask(name, request));
+    }
+
+    /** As {@link #run}, for a command that sets a lifetime. */
+    public Response runWithLifetime(LockName name, CommandCall.Factory request) {
+        return accepted(name, understood("set a lifetime for", name, ask(name, request)));
+    }
+
+    /**
+     * Deletes a latch, or the number that a resize has set. Fails as {@link #run} does.
+     *
+     * @return false if there was none
+     */
+    public boolean delete(LockName name, LockMode.Kind kind) {
+        Response answer =
+                ask(
+                        name,
+                        (session, number, answeredUpTo) ->
+                                new Request.Delete(session, number, answeredUpTo, name, kind));
+        if (isRefusal(answer, ErrorCode.NOT_HOLDER)) {
+            return false;
+        }
+        String action = kind == LockMode.Kind.LATCH ? "delete the latch" : "reset the semaphore";
+        Response unused = accepted(name, understood(action, name, answer));
+        return true;
+    }
+
+    private static Response understood(String action, LockName name, Response answer) {
+        if (isRefusal(answer, ErrorCode.UNSUPPORTED_VERSION)) {
+            throw Errors.tooOld(action, name);
+        }
+        return answer;
+    }
+
+    private static Response accepted(LockName name, Response answer) {
+        if (answer instanceof Response.Refused refused) {
+            throw Errors.refusal(name, refused);
+        }
+        return answer;
+    }
+
+    private static boolean isRefusal(Response answer, ErrorCode code) {
+        return answer instanceof Response.Refused refused && refused.code() == code;
+    }
+
+    private Response ask(LockName name, CommandCall.Factory request) {
+        loop.requireOffLoop();
+        CommandCall call = new CommandCall(name, request, CallPromise.forThisThread(loop));
+        try {
+            call.begin(loop, () -> keeper.command(call));
+            call.promise().await(loop, context.requestDeadline());
+            if (call.promise().giveUp()) {
+                throw withdraw(call) ? context.unavailable() : Errors.commandUnconfirmed(name);
+            }
+        } catch (RejectedExecutionException closed) {
+            throw Errors.closed();
+        }
+        return call.promise().get();
+    }
+
+    /** Returns the time by the client's clock, which tests replace. */
+    public long nanoTime() {
+        return loop.nanoTime();
+    }
+
+    /** Returns false if the command was sent, so that it may still take effect. */
+    private boolean withdraw(CommandCall call) {
+        CallPromise<Boolean> withdrawn = CallPromise.forThisThread(loop);
+        loop.execute(
+                () -> {
+                    NumberedRequest.Session in = call.session();
+                    withdrawn.complete(in == null || in.withdraw(call));
+                });
+        withdrawn.await(loop, context.requestDeadline());
+        return !withdrawn.giveUp() && withdrawn.get();
+    }
+}

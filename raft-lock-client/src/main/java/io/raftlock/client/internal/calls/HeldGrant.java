@@ -1,0 +1,154 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.DetachedHold;
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.OutcomeUnknownException;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.Holder;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+/** A grant in the hands of a user. */
+public final class HeldGrant implements LockGrant {
+    private static final Logger LOG = LoggerFactory.getLogger(HeldGrant.class);
+
+    private final Hold hold;
+    private final HoldCalls calls;
+    private final ReentrantLock extending = new ReentrantLock();
+    private final AtomicReference<@Nullable CompletableFuture<Void>> release =
+            new AtomicReference<>();
+
+    public HeldGrant(Hold hold, HoldCalls calls) {
+        this.hold = hold;
+        this.calls = calls;
+        hold.setHolder(Holder.of(this));
+    }
+
+    public static Function<Hold, LockGrant> factory(HoldCalls calls) {
+        return hold -> new HeldGrant(hold, calls);
+    }
+
+    @Override
+    public String lockName() {
+        return hold.label();
+    }
+
+    @Override
+    public List<String> lockNames() {
+        return hold.names().stream().map(LockName::value).toList();
+    }
+
+    @Override
+    public FencingToken token() {
+        return hold.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return hold.isHeld();
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(hold.leftNanos());
+    }
+
+    @Override
+    public void extend(Duration time) {
+        Objects.requireNonNull(time, "time");
+        extending.lock();
+        try {
+            calls.extend(hold, time);
+        } finally {
+            extending.unlock();
+        }
+    }
+
+    @Override
+    public DetachedHold detach(Duration longest) {
+        // Checked first: a call that is refused here has detached nothing, and the grant can still
+        // be released.
+        long reservedMillis = HoldCalls.reservedMillis(hold, longest);
+        calls.requireOffLoop();
+        if (!release.compareAndSet(null, CompletableFuture.completedFuture(null))) {
+            throw Errors.released(hold.name());
+        }
+        return calls.detach(hold, reservedMillis);
+    }
+
+    @Override
+    public CompletionStage<LossReason> lost() {
+        return hold.lost();
+    }
+
+    @Override
+    public CompletionStage<String> releaseRequested() {
+        return hold.releaseRequested();
+    }
+
+    /** See {@link Hold#whenRevoked}. */
+    public void whenRevoked(Runnable watcher) {
+        hold.whenRevoked(watcher);
+    }
+
+    @Override
+    public void release() {
+        // Checked first: a call that is refused here has released nothing, and can be repeated on
+        // another thread.
+        calls.requireOffLoop();
+        if (release.compareAndSet(null, CompletableFuture.completedFuture(null))) {
+            calls.release(hold);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<Void> first = release.compareAndExchange(null, result);
+        if (first != null) {
+            return first.copy();
+        }
+        CompletableFuture<Void> unused =
+                calls.releaseAsync(hold)
+                        .whenComplete(
+                                (done, failure) -> {
+                                    if (failure == null) {
+                                        result.complete(null);
+                                    } else {
+                                        result.completeExceptionally(failure);
+                                    }
+                                });
+        return result.copy();
+    }
+
+    @Override
+    public void close() {
+        try {
+            release();
+        } catch (LockLostException | OutcomeUnknownException ended) {
+            LOG.warn("closing a grant: {}", ended.getMessage());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "LockGrant[%s, token %d, %s]"
+                .formatted(lockName(), token().value(), isHeld() ? "held" : "over");
+    }
+}

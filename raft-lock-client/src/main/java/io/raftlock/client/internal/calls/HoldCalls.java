@@ -1,0 +1,170 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.DetachedHold;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.CachedLock;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.ExtendCall;
+import io.raftlock.client.internal.request.ReleaseCall;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.random.RandomGenerator;
+
+/** What owners do with the locks that they hold. Any thread. */
+public final class HoldCalls {
+
+    private final Loop loop;
+    private final AcquireRouter router;
+    private final RandomGenerator secrets;
+    private final Callbacks callbacks;
+
+    HoldCalls(ClientContext context, AcquireRouter router) {
+        this.loop = context.loop();
+        this.router = router;
+        this.secrets = context.platform().secrets();
+        this.callbacks = context.callbacks();
+    }
+
+    /** See {@link Loop#requireOffLoop}. */
+    void requireOffLoop() {
+        loop.requireOffLoop();
+    }
+
+    /**
+     * Releases, and waits for the answer or the end of the session.
+     *
+     * @throws LockLostException if the hold had ended before
+     */
+    public void release(Hold hold) {
+        CallPromise<Hold> promise = CallPromise.forThisThread(loop);
+        startRelease(hold, promise);
+        promise.await(loop);
+        Hold unused = promise.get();
+    }
+
+    /**
+     * Sets another end for the hold, and waits for the answer or the end of the session. Calls for
+     * one hold must not overlap: the last one to be answered need not be the last to take effect.
+     *
+     * @throws LockLostException if the hold was lost before
+     * @throws IllegalMonitorStateException if the hold was released before
+     */
+    public void extend(Hold hold, Duration time) {
+        long holdMillis = Durations.holdMillis("the time of an extension", time);
+        loop.requireOffLoop();
+        if (!hold.isHeld()) {
+            LossReason lost = hold.lossReason();
+            throw lost == null ? Errors.released(hold.name()) : hold.lostException(lost);
+        }
+        CallPromise<Hold> promise = CallPromise.forThisThread(loop);
+        ExtendCall call = new ExtendCall(hold, holdMillis, promise);
+        try {
+            call.begin(loop, () -> router.extend(call));
+        } catch (RejectedExecutionException closed) {
+            call.lost(LossReason.CLIENT_CLOSED);
+        }
+        promise.await(loop);
+        Hold unused = promise.get();
+    }
+
+    CompletableFuture<Void> releaseAsync(Hold hold) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        Release release = new Release(future);
+        startRelease(hold, release.promise);
+        return future;
+    }
+
+    /**
+     * Ends the hold, and leaves the lock taken.
+     *
+     * @throws LockLostException if the hold had ended before
+     */
+    DetachedHold detach(Hold hold, long reservedMillis) {
+        long secret = newSecret();
+        CallPromise<Hold> promise = CallPromise.forThisThread(loop);
+        startRelease(hold, promise, new ReleaseCall.Reservation(reservedMillis, secret));
+        promise.await(loop);
+        Hold unused = promise.get();
+        return ApiAccess.get().detachedHold(hold.label(), hold.grantedToken(), secret);
+    }
+
+    /** Returns the time for which a hold is to be reserved, if it can be detached. */
+    static long reservedMillis(Hold hold, Duration longest) {
+        if (!hold.isSingleMutex()) {
+            throw new IllegalArgumentException(
+                    "only single locks that have one holder can be detached");
+        }
+        return Durations.holdMillis("the time of a detached hold", longest);
+    }
+
+    private long newSecret() {
+        long secret = 0;
+        while (secret == 0) {
+            secret = secrets.nextLong();
+        }
+        return secret;
+    }
+
+    private void startRelease(Hold hold, CallPromise<Hold> promise) {
+        startRelease(hold, promise, null);
+    }
+
+    private void startRelease(
+            Hold hold, CallPromise<Hold> promise, ReleaseCall.@Nullable Reservation reservation) {
+        if (!hold.startRelease()) {
+            LossReason reason = hold.lossReason();
+            promise.fail(() -> lostOrReleased(hold, reason));
+            return;
+        }
+        CachedLock cached = hold.cached();
+        if (reservation == null && cached != null && cached.keep()) {
+            promise.complete(hold);
+            return;
+        }
+        ReleaseCall call = new ReleaseCall(hold, promise, reservation);
+        try {
+            call.begin(loop, () -> router.release(call));
+        } catch (RejectedExecutionException closed) {
+            call.lost(LossReason.CLIENT_CLOSED);
+        }
+    }
+
+    private static RuntimeException lostOrReleased(Hold hold, @Nullable LossReason reason) {
+        return hold.lostException(reason == null ? LossReason.NO_LONGER_HELD : reason);
+    }
+
+    /** Connects a future with a release. */
+    private final class Release {
+        private final CompletableFuture<Void> future;
+        private final CallPromise<Hold> promise = CallPromise.withCallback(this::onSettled);
+
+        Release(CompletableFuture<Void> future) {
+            this.future = future;
+        }
+
+        private void onSettled() {
+            callbacks.run(this::completeFuture);
+        }
+
+        private void completeFuture() {
+            try {
+                Hold unused = promise.get();
+                future.complete(null);
+            } catch (RuntimeException failure) {
+                future.completeExceptionally(failure);
+            }
+        }
+    }
+}

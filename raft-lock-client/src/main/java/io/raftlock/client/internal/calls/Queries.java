@@ -1,0 +1,103 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockDetails;
+import io.raftlock.client.LockInfo;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.client.TokenStatus;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.request.DescribeCalls;
+import io.raftlock.client.internal.session.SessionKeeper;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Questions to the cluster, which need no session and change nothing. For use by any thread. */
+public final class Queries {
+    private final ClientContext context;
+    private final Loop loop;
+    private final SessionKeeper keeper;
+    private final Duration requestTimeout;
+
+    Queries(ClientContext context, SessionKeeper keeper) {
+        this.context = context;
+        this.loop = context.loop();
+        this.keeper = keeper;
+        this.requestTimeout = context.settings().requestTimeout();
+    }
+
+    /** Asks whether the lock is held by the grant with this token. */
+    public TokenStatus validate(LockName name, FencingToken token) {
+        TokenStatus status = Descriptions.status(token, describe(name));
+        if (status != TokenStatus.UNKNOWN) {
+            return status;
+        }
+        // The token is above that of the oldest holder, and may be that of a later one.
+        try {
+            return details(name)
+                    .map(lock -> Descriptions.statusAmong(token, lock))
+                    .orElse(TokenStatus.STALE);
+        } catch (LockRefusedException refused) {
+            if (refused.code() != RefusalCode.INCOMPATIBLE) {
+                throw refused;
+            }
+            // Nodes that have no details have no locks with several holders either.
+            return status;
+        }
+    }
+
+    /** Asks for the holder of the lock, regardless of interrupts; empty if there is none. */
+    public Optional<LockInfo> describe(LockName name) {
+        return ask(DescribeCalls.holder(name, CallPromise.forThisThread(loop)), requestTimeout);
+    }
+
+    /** Asks for all holders and waiters of the lock; empty if there are none. */
+    public Optional<LockDetails> details(LockName name) {
+        return ask(DescribeCalls.details(name, CallPromise.forThisThread(loop)), requestTimeout);
+    }
+
+    /** Sends a request that changes nothing; empty if the answer is that the lock is free. */
+    public <T extends Response> Optional<T> inspect(
+            LockName name, Request request, Class<T> answer) {
+        return ask(
+                new DescribeCalls.DescribeCall<T>(
+                        name,
+                        request,
+                        response -> answer.isInstance(response) ? answer.cast(response) : null,
+                        CallPromise.forThisThread(loop)),
+                requestTimeout);
+    }
+
+    /** Returns how long the cluster took to answer, regardless of interrupts. */
+    public Duration ping(Duration timeout) {
+        long start = loop.nanoTime();
+        Optional<LockInfo> unused =
+                ask(DescribeCalls.ping(CallPromise.forThisThread(loop)), timeout);
+        return Duration.ofNanos(loop.nanoTime() - start);
+    }
+
+    private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call, Duration timeout) {
+        loop.requireOffLoop();
+        try {
+            loop.execute(() -> keeper.describe(call));
+            call.promise().await(loop, Durations.deadline(loop, Durations.nanos(timeout)));
+            if (call.promise().giveUp()) {
+                loop.execute(() -> keeper.giveUp(call));
+                throw context.unavailable(timeout);
+            }
+        } catch (RejectedExecutionException closed) {
+            throw Errors.closed();
+        }
+        return call.promise().get();
+    }
+}

@@ -1,0 +1,95 @@
+package io.raftlock.client.internal.hold;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.DetachedHold;
+import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.base.OptionValues;
+import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What to acquire, for which owner, and how.
+ *
+ * @param whenUnavailable the policy of the options, or else of the client
+ * @param cacheNanos how long the lock stays with the client after its release, or 0
+ * @param detached the hold to take up, or null
+ * @param inUse numbers of the acquires whose cached locks the owner is using
+ * @param readHold that the owner upgrades, or null
+ */
+public record AcquireSpec(
+        LockRequest lock,
+        OptionValues options,
+        UnavailablePolicy whenUnavailable,
+        long cacheNanos,
+        @Nullable DetachedHold detached,
+        List<Long> inUse,
+        @Nullable Hold readHold) {
+
+    /**
+     * Combines the options with the defaults of the client.
+     *
+     * @throws IllegalArgumentException if the options are not for that kind of lock
+     */
+    public static AcquireSpec of(
+            LockKey lock, long owner, AcquireOptions options, ClientSettings client) {
+        OptionValues values = ApiAccess.get().valuesOf(options);
+        UnavailablePolicy policy =
+                Objects.requireNonNullElse(
+                        ApiAccess.get().policyOf(options), client.whenUnavailable());
+        boolean isLocal = policy == UnavailablePolicy.LOCAL;
+        if ((values.minHoldMillis > 0 || isLocal) && !lock.isSingleMutex()) {
+            throw new IllegalArgumentException(
+                    "minHold and UnavailablePolicy.LOCAL are only for single locks that have one holder");
+        }
+        if (values.minHoldMillis > 0 && isLocal) {
+            throw new IllegalArgumentException(
+                    "minHold needs the cluster, so UnavailablePolicy.LOCAL excludes it");
+        }
+        long cacheNanos =
+                values.isCacheable() && lock.isSingleMutex()
+                        ? Objects.requireNonNullElse(values.cacheFor, client.cacheFor()).toNanos()
+                        : 0;
+        return new AcquireSpec(
+                values.request(lock, owner), values, policy, cacheNanos, null, List.of(), null);
+    }
+
+    /** Whether a lock that has stayed with this client is as good as a grant of the cluster. */
+    public boolean isCacheable() {
+        return options.isCacheable()
+                && detached == null
+                && lock.mode().equals(LockMode.MUTEX)
+                && !lock.isSet();
+    }
+
+    /** Returns the acquire of a thread, with what that thread holds. */
+    public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold read) {
+        return cachedInUse.isEmpty() && read == null
+                ? this
+                : new AcquireSpec(
+                        lock, options, whenUnavailable, cacheNanos, detached, cachedInUse, read);
+    }
+
+    public AcquireSpec takingUp(DetachedHold hold) {
+        return new AcquireSpec(lock, options, whenUnavailable, 0, hold, inUse, readHold);
+    }
+
+    /** Returns the acquire of a candidate, of which nobody expects an end. */
+    public AcquireSpec patient() {
+        return new AcquireSpec(
+                lock,
+                options.with(next -> next.isPatient = true),
+                whenUnavailable,
+                0,
+                detached,
+                inUse,
+                readHold);
+    }
+}

@@ -1,0 +1,425 @@
+package io.raftlock.client.internal.hold;
+
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientMetrics;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.OneLine;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * One hold of a lock by one owner, bound to the session that acquired it. Any thread may query it.
+ */
+public final class Hold {
+    private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+
+    /** Per check; the next one warns of the others. */
+    private static final int MAX_WARNINGS = 10;
+
+    private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
+    private static final State.Over RELEASED = new State.Over(null);
+
+    private final LockRequest lock;
+    private final long number;
+
+    /** Null if the cluster has not granted the lock. */
+    private final @Nullable FencingToken token;
+
+    /** The lock of which this is one use, or null if the acquire did not ask for caching. */
+    private final @Nullable CachedLock cached;
+
+    private final Loop loop;
+    private final Lender lender;
+    private final AtomicReference<State> state;
+    private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+    private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
+    private Loop.Timer timer = Loop.Timer.NONE;
+
+    /** When the time that an operator has left is over, or null. Written by the loop. */
+    private volatile @Nullable Long forcedEndNanos;
+
+    private volatile Runnable whenRevoked = () -> {};
+
+    // Set before anybody has the hold.
+    private ClientMetrics metrics = ClientMetrics.NONE;
+    private long heldSinceNanos;
+
+    /** Null until somebody has received the hold, and again after a warning. */
+    private volatile @Nullable Holder holder;
+
+    /** A hold goes on until it is over, and never again after that. */
+    private sealed interface State {
+        /**
+         * @param deadlineNanos when its time is over, or null if it has no limit
+         * @param atDeadline why it is lost then
+         */
+        record Held(@Nullable Long deadlineNanos, LossReason atDeadline) implements State {
+            boolean isOver(long nowNanos) {
+                return deadlineNanos != null && nowNanos - deadlineNanos >= 0;
+            }
+        }
+
+        /**
+         * @param lost why the hold was lost, or null if its owner released it
+         */
+        record Over(@Nullable LossReason lost) implements State {}
+    }
+
+    /**
+     * @param number of the acquire that was granted
+     * @param token null if only this client knows of the hold
+     * @param deadlineNanos when its maxHold is over, or null if it has none
+     */
+    public Hold(
+            LockRequest lock,
+            long number,
+            @Nullable FencingToken token,
+            Loop loop,
+            Lender lender,
+            @Nullable Long deadlineNanos) {
+        this.lock = lock;
+        this.number = number;
+        this.token = token;
+        this.cached = null;
+        this.loop = loop;
+        this.lender = lender;
+        this.state =
+                new AtomicReference<>(
+                        deadlineNanos == null
+                                ? UNLIMITED
+                                : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED));
+    }
+
+    /** Makes one use of a cached lock. */
+    Hold(CachedLock cached, FencingToken token) {
+        Hold granted = cached.granted();
+        this.lock = granted.lock;
+        this.number = granted.number;
+        this.token = token;
+        this.cached = cached;
+        this.loop = granted.loop;
+        this.lender = granted.lender;
+        this.state = new AtomicReference<>(UNLIMITED);
+    }
+
+    /** Returns the lock of which this is one use, or null. It may have been evicted since. */
+    public @Nullable CachedLock cached() {
+        return cached;
+    }
+
+    /** Returns the token by which the cluster knows the hold. */
+    public FencingToken grantedToken() {
+        return cached == null ? token() : cached.granted().token();
+    }
+
+    String metadata() {
+        return lock.metadata();
+    }
+
+    public LockName name() {
+        return lock.name();
+    }
+
+    /** Returns the names of all locks that are held, as users see them. */
+    public String label() {
+        return LockKey.labelOf(lock.name(), lock.terms().others());
+    }
+
+    /** Whether it is one lock that has one holder. */
+    public boolean isSingleMutex() {
+        return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
+    }
+
+    public LockMode mode() {
+        return lock.mode();
+    }
+
+    /** The owner is about to receive the hold. */
+    public void measure(ClientMetrics newMetrics) {
+        if (metrics != newMetrics) {
+            metrics = newMetrics;
+            heldSinceNanos = loop.nanoTime();
+            metrics.held(1);
+        }
+    }
+
+    /** Nobody has received the hold. */
+    public void forget() {
+        metrics.held(-1);
+        metrics = ClientMetrics.NONE;
+    }
+
+    /** The owner is told of the loss. */
+    public void countLoss(LossReason reason) {
+        metrics.lost(lock, reason);
+    }
+
+    /** Returns the owner that the cluster knows: of a cached lock, its first user. */
+    public long owner() {
+        return lock.owner();
+    }
+
+    /** Returns the number of the acquire that was granted. */
+    public long number() {
+        return number;
+    }
+
+    /**
+     * Returns the token.
+     *
+     * @throws IllegalStateException if only this client knows of the hold
+     */
+    public FencingToken token() {
+        if (token == null) {
+            throw new IllegalStateException(
+                    "the lock \"%s\" has no fencing token: it is held within this client alone, as the cluster was out of reach"
+                            .formatted(label()));
+        }
+        return token;
+    }
+
+    public Lender lender() {
+        return lender;
+    }
+
+    /** Returns the names of all locks that are held. */
+    public List<LockName> names() {
+        return lock.names();
+    }
+
+    /** The thread that had the lock knows that it has lost it. */
+    public void markTold() {
+        holder = null;
+    }
+
+    /** Whether a thread has not been told of the loss, and may still work. */
+    public boolean isReliedOn() {
+        Holder now = holder;
+        return now != null && now.isThread() && !now.isGone();
+    }
+
+    public void setHolder(Holder newHolder) {
+        holder = newHolder;
+    }
+
+    /**
+     * Warns once of each hold that nobody can release any more. It stays held, because the work
+     * done under it may be incomplete. Loop thread.
+     */
+    public static void warnOfAbandoned(Collection<Hold> holds) {
+        holds.stream().filter(Hold::isAbandoned).limit(MAX_WARNINGS).forEach(Hold::warn);
+    }
+
+    private boolean isAbandoned() {
+        Holder now = holder;
+        return now != null && now.isGone() && isHeld();
+    }
+
+    private void warn() {
+        Holder gone = holder;
+        holder = null;
+        if (gone != null) {
+            LOG.warn(
+                    "{}. It stays locked until {}",
+                    gone.describeAbandoned(this),
+                    deadlineNanos() == null ? "its client is closed" : "its maxHold is over");
+        }
+    }
+
+    public boolean isHeld() {
+        long now = loop.nanoTime();
+        return stateAt(now) instanceof State.Held && lender.isLeaseLive(now);
+    }
+
+    /** Returns how long the hold lasts if no node answers from now on; 0 if it has ended. */
+    public long leftNanos() {
+        long now = loop.nanoTime();
+        if (!(stateAt(now) instanceof State.Held held)) {
+            return 0;
+        }
+        long left = lender.leaseLeftNanos(now);
+        return held.deadlineNanos == null ? left : Math.min(left, held.deadlineNanos - now);
+    }
+
+    /** Returns why the hold was lost, or null if it is held or was released. */
+    public @Nullable LossReason lossReason() {
+        long now = loop.nanoTime();
+        if (stateAt(now) instanceof State.Over over) {
+            return over.lost;
+        }
+        return lender.isLeaseLive(now) ? null : LossReason.LEASE_RAN_OUT;
+    }
+
+    /** Whether its owner ended the hold before it was lost. */
+    public boolean wasReleased() {
+        return current() instanceof State.Over over && over.lost == null;
+    }
+
+    private State current() {
+        return Objects.requireNonNull(state.get());
+    }
+
+    /**
+     * Returns the state. The first thread that finds the deadline passed makes the loss final, so
+     * that no thread sees the lock held again, whatever becomes of an extension.
+     */
+    private State stateAt(long nowNanos) {
+        State current = current();
+        while (current instanceof State.Held held && held.isOver(nowNanos)) {
+            boolean unused = end(held, new State.Over(held.atDeadline));
+            current = current();
+        }
+        return current;
+    }
+
+    /** Returns the exception that tells an owner of the loss. */
+    public LockLostException lostException(LossReason reason) {
+        return Errors.lockLost(label(), reason, lender.explanation(reason));
+    }
+
+    /** Returns a stage that completes on the callback executor if the hold is lost. */
+    public CompletionStage<LossReason> lost() {
+        return lost.minimalCompletionStage();
+    }
+
+    /** Returns a stage that completes on the callback executor if an operator frees the lock. */
+    public CompletionStage<String> releaseRequested() {
+        return releaseRequested.minimalCompletionStage();
+    }
+
+    /**
+     * Sets what runs, at least once, when the hold is lost or an operator frees the lock. It runs
+     * on the loop, ahead of all callbacks, and must not block.
+     */
+    public void whenRevoked(Runnable watcher) {
+        whenRevoked = watcher;
+        if (forcedEndNanos != null || !isHeld()) {
+            watcher.run();
+        }
+    }
+
+    /** An operator frees the lock: the hold ends at that time at the latest. Loop thread. */
+    public void force(long endNanos, String reason, Callbacks callbacks) {
+        if (forcedEndNanos != null && endNanos - forcedEndNanos >= 0) {
+            return;
+        }
+        boolean isFirst = forcedEndNanos == null;
+        forcedEndNanos = endNanos;
+        whenRevoked.run();
+        if (setDeadline(deadlineNanos()) && isFirst) {
+            LOG.warn(
+                    "an operator frees the lock \"{}\"{}; release it within {} ms, or it is lost",
+                    OneLine.of(label()),
+                    reason.isEmpty() ? "" : " (" + OneLine.of(reason) + ")",
+                    TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - loop.nanoTime())));
+            callbacks.run(() -> releaseRequested.complete(reason));
+        }
+    }
+
+    /** Ends the hold at its owner's request; false if it was lost or released before. */
+    public boolean startRelease() {
+        while (isHeld()) {
+            State before = current();
+            if (before instanceof State.Held && end(before, RELEASED)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Ends the hold without its owner's request. Loop thread. */
+    public void lose(LossReason reason, Callbacks callbacks) {
+        timer.cancel();
+        LossReason first = end(new State.Over(reason)).lost;
+        if (first != null) {
+            whenRevoked.run();
+            callbacks.run(() -> lost.complete(first));
+        }
+    }
+
+    /** Ends the hold unless it is over, and returns how it ended. */
+    private State.Over end(State.Over how) {
+        State current = current();
+        while (current instanceof State.Held) {
+            current = end(current, how) ? how : current();
+        }
+        return (State.Over) current;
+    }
+
+    /** Returns false if another thread has changed the state. */
+    private boolean end(State held, State.Over how) {
+        boolean isFirst = state.compareAndSet(held, how);
+        if (isFirst && metrics != ClientMetrics.NONE) {
+            metrics.held(-1);
+            metrics.heldFor(lock, loop.nanoTime() - heldSinceNanos);
+            if (how.lost != null) {
+                countLoss(how.lost);
+            }
+        }
+        return isFirst;
+    }
+
+    /** Ends the hold at its deadline, if it has one. Loop thread. */
+    public void startTimer() {
+        timer.cancel();
+        long now = loop.nanoTime();
+        // Another thread may have found it over already, and leaves the rest to the timer.
+        Long deadline =
+                current() instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
+        if (deadline != null) {
+            timer =
+                    loop.schedule(
+                            () -> lender.holdEnded(this, heldUntil(deadline).atDeadline),
+                            Math.max(0, deadline - now));
+        }
+    }
+
+    /** No extension reaches beyond the time that an operator has left. */
+    private State.Held heldUntil(@Nullable Long deadlineNanos) {
+        Long forcedEnd = forcedEndNanos;
+        return forcedEnd != null && (deadlineNanos == null || forcedEnd - deadlineNanos <= 0)
+                ? new State.Held(forcedEnd, LossReason.FORCED)
+                : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED);
+    }
+
+    /** Returns the deadline, or null if the hold has none or has ended. */
+    public @Nullable Long deadlineNanos() {
+        return current() instanceof State.Held held ? held.deadlineNanos : null;
+    }
+
+    /** Sets when maxHold is over; false if the hold has ended. Loop thread. */
+    public boolean setDeadline(@Nullable Long deadlineNanos) {
+        State current = stateAt(loop.nanoTime());
+        // Other threads can only end the hold.
+        boolean isSet =
+                current instanceof State.Held
+                        && state.compareAndSet(current, heldUntil(deadlineNanos));
+        if (isSet) {
+            startTimer();
+        }
+        return isSet;
+    }
+
+    /** The owner has released the hold: the deadline no longer matters. Loop thread. */
+    public void cancelTimer() {
+        timer.cancel();
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftlock.client.internal.hold;
+
+import io.raftlock.client.LockGrant;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.ref.WeakReference;
+
+/**
+ * The thread or the grant that can release a hold. Refers to it weakly, to notice when nobody can
+ * release the hold any more.
+ */
+public final class Holder extends WeakReference<Object> {
+    /** Null for a grant. */
+    private final @Nullable String threadName;
+
+    /** As in thread dumps: virtual threads seldom have names. */
+    private final long threadId;
+
+    private Holder(Object holder, @Nullable String threadName, long threadId) {
+        super(holder);
+        this.threadName = threadName;
+        this.threadId = threadId;
+    }
+
+    public static Holder thisThread() {
+        Thread thread = Thread.currentThread();
+        return new Holder(thread, thread.getName(), thread.getId());
+    }
+
+    public static Holder of(LockGrant grant) {
+        return new Holder(grant, null, 0);
+    }
+
+    boolean isThread() {
+        return threadName != null;
+    }
+
+    boolean isGone() {
+        // Not get(): calling it again and again may keep the grant from being garbage collected.
+        return refersTo(null)
+                || (threadName != null && get() instanceof Thread thread && !thread.isAlive());
+    }
+
+    /** Describes for the log what has happened to the hold. */
+    String describeAbandoned(Hold hold) {
+        return threadName != null
+                ? "thread \"%s\" (#%d) has ended without unlocking \"%s\"; unlock in a finally block"
+                        .formatted(threadName, threadId, hold.name())
+                : "a grant of \"%s\" (token %d) was garbage collected without being released; use try-with-resources, or release it when the work is done"
+                        .formatted(hold.name(), hold.token().value());
+    }
+}

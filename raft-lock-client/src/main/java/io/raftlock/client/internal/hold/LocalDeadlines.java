@@ -1,0 +1,47 @@
+package io.raftlock.client.internal.hold;
+
+/**
+ * Converts deadlines on the cluster clock to this process's clock, never too late. Owned by the
+ * loop.
+ *
+ * <p>An answer with the cluster time {@code clock}, to a frame sent at {@code sent}, shows that the
+ * cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
+ * faster than the local one, so it does not reach a deadline before {@code sent + 0.99 (deadline -
+ * clock)}. Each answer gives such a bound and all of them hold, so the latest one is used: {@code
+ * base} is the greatest {@code sent - 0.99 clock} seen.
+ */
+public final class LocalDeadlines {
+    /** Nanoseconds in a millisecond, less 1 % for the drift between the clocks. */
+    private static final long SAFE_NANOS_PER_MILLI = 990_000;
+
+    private boolean known;
+    private long base;
+
+    public void sample(long sentNanos, long clockMillis) {
+        long candidate = sentNanos - clockMillis * SAFE_NANOS_PER_MILLI;
+        if (!known || candidate - base > 0) {
+            base = candidate;
+            known = true;
+        }
+    }
+
+    /** Returns the earliest end of a hold that is limited by a request sent at that time. */
+    public static long earliestEnd(long askedNanos, long maxHoldMillis) {
+        return askedNanos + maxHoldMillis * SAFE_NANOS_PER_MILLI;
+    }
+
+    /**
+     * Returns the deadline on this process's clock.
+     *
+     * @param askedNanos when the request was first sent; it cannot have taken effect before
+     * @param maxHoldMillis how long the hold lasts at least, counted from the request's effect
+     */
+    public long localDeadline(long deadlineMillis, long askedNanos, long maxHoldMillis) {
+        long fromRequest = earliestEnd(askedNanos, maxHoldMillis);
+        if (!known) {
+            return fromRequest;
+        }
+        long fromClock = base + deadlineMillis * SAFE_NANOS_PER_MILLI;
+        return fromClock - fromRequest > 0 ? fromClock : fromRequest;
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.protocol.IgnoredCredentials;
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+
+/**
+ * Warns when the cluster ignores the client's credentials: once, unless it has accepted them again
+ * in between. Owned by the loop.
+ */
+public final class CredentialsCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialsCheck.class);
+
+    private final @Nullable Login login;
+    private boolean hasWarned;
+
+    CredentialsCheck(@Nullable Login login) {
+        this.login = login;
+    }
+
+    /** Asks the leader, if the client has shown it credentials. */
+    void ask(NodeConnection leader) {
+        if (login != null || leader.showsCertificate()) {
+            leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> answered(answer));
+        }
+    }
+
+    private void answered(Response answer) {
+        if (answer instanceof Response.Users) {
+            Optional<String> warning = IgnoredCredentials.warning(login, answer);
+            if (warning.isPresent() && !hasWarned) {
+                LOG.warn("{}", warning.get());
+            }
+            hasWarned = warning.isPresent();
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.Loop;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Resolves the host names of endpoints, and returns their addresses in the order in which to try
+ * them. Owned by the loop. Look-ups run on other threads: a name service that does not answer must
+ * stop neither the loop nor the look-up of other names.
+ *
+ * <p>Java caches the addresses of a name for 30 s, in which a node that has moved is not found.
+ * That is a setting of the whole program and not for a library to change. But the cache
+ * distinguishes upper and lower case and name services do not, so each look-up of a name spells it
+ * differently.
+ *
+ * <p>Netty's own resolver would be one more library for every program.
+ */
+final class EndpointResolver {
+    /** More than the nodes that a client knows at a time. */
+    private static final int MAX_NAMES = 64;
+
+    /** At least as many as there are look-ups in the time for which Java caches an answer. */
+    private static final int SPELLINGS = 64;
+
+    /** If the name service takes longer, its previous answer is used. */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How long an answer may be used again: the address may belong to somebody else later. */
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** An address that was tried this recently comes after the others of its name. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Loop loop;
+    private final Executor threads;
+    private final NameService service;
+    private final Map<String, Name> names = new HashMap<>();
+    private final Map<InetAddress, Long> triedNanos = new HashMap<>();
+
+    /** The name service. May block. */
+    interface NameService {
+        InetAddress[] addressesOf(String name) throws UnknownHostException;
+    }
+
+    EndpointResolver(Loop loop, Executor threads, NameService service) {
+        this.loop = loop;
+        this.threads = threads;
+        this.service = service;
+    }
+
+    /**
+     * Resolves a name.
+     *
+     * @param callback receives the addresses, later and on the loop; none if the name is unknown
+     */
+    void resolve(String host, Consumer<List<InetAddress>> callback) {
+        if (names.size() == MAX_NAMES && !names.containsKey(host)) {
+            names.clear();
+        }
+        names.computeIfAbsent(host, Name::new).resolve(callback);
+    }
+
+    /** The client is connecting to this address: if that fails, the others come first. */
+    void connecting(InetAddress address) {
+        triedNanos.put(address, loop.nanoTime());
+    }
+
+    private List<InetAddress> leastRecentlyTriedFirst(List<InetAddress> addresses) {
+        long now = loop.nanoTime();
+        triedNanos.values().removeIf(triedAt -> now - triedAt > RECENT_NANOS);
+        return addresses.stream()
+                .sorted(Comparator.comparingLong(each -> -sinceTried(each, now)))
+                .toList();
+    }
+
+    private long sinceTried(InetAddress address, long now) {
+        Long triedAt = triedNanos.get(address);
+        return triedAt == null ? Long.MAX_VALUE : now - triedAt;
+    }
+
+    /**
+     * Returns the name with a different pattern of upper and lower case for each number; unchanged
+     * for 0.
+     */
+    static String spell(String name, int number) {
+        StringBuilder spelling = new StringBuilder(name);
+        int bits = number;
+        for (int at = 0; at < name.length() && bits != 0; at++) {
+            char letter = name.charAt(at);
+            if ((letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z')) {
+                spelling.setCharAt(at, (bits & 1) == 0 ? letter : (char) (letter ^ 0x20));
+                bits >>= 1;
+            }
+        }
+        return spelling.toString();
+    }
+
+    private List<InetAddress> lookUp(String name, String spelling) {
+        try {
+            List<InetAddress> found = new ArrayList<>();
+            for (InetAddress address : service.addressesOf(spelling)) {
+                found.add(InetAddress.getByAddress(name, address.getAddress()));
+            }
+            return found;
+        } catch (UnknownHostException unknown) {
+            // Some name services do distinguish case, for example a hosts file.
+            return spelling.equals(name) ? List.of() : lookUp(name, name);
+        }
+    }
+
+    private final class Name {
+        private final String name;
+
+        /** Callers that wait for the look-up under way; there is never more than one for a name. */
+        private final List<Consumer<List<InetAddress>>> waiting = new ArrayList<>();
+
+        private List<InetAddress> cached = List.of();
+        private long cachedNanos;
+        private int lookups;
+        private boolean isAsking;
+
+        Name(String name) {
+            this.name = name;
+        }
+
+        void resolve(Consumer<List<InetAddress>> callback) {
+            waiting.add(callback);
+            if (!isAsking) {
+                ask();
+            }
+            if (!cached.isEmpty()) {
+                Loop.Timer unused = loop.schedule(() -> useCached(callback), SLOW_NANOS);
+            }
+        }
+
+        private void ask() {
+            String spelling = spell(name, lookups);
+            lookups = (lookups + 1) % SPELLINGS;
+            try {
+                threads.execute(
+                        () -> {
+                            List<InetAddress> found = lookUp(name, spelling);
+                            onLoop(() -> answered(found));
+                        });
+                isAsking = true;
+            } catch (RejectedExecutionException closed) {
+                waiting.clear();
+            }
+        }
+
+        private void onLoop(Runnable answer) {
+            try {
+                loop.execute(answer);
+            } catch (RejectedExecutionException closed) {
+                // The client was closed meanwhile: nobody waits for the address.
+                return;
+            }
+        }
+
+        private void answered(List<InetAddress> found) {
+            isAsking = false;
+            cached = found;
+            cachedNanos = loop.nanoTime();
+            List<Consumer<List<InetAddress>>> callbacks = List.copyOf(waiting);
+            waiting.clear();
+            callbacks.forEach(callback -> callback.accept(leastRecentlyTriedFirst(found)));
+        }
+
+        private void useCached(Consumer<List<InetAddress>> callback) {
+            if (loop.nanoTime() - cachedNanos < REUSE_NANOS && waiting.remove(callback)) {
+                callback.accept(leastRecentlyTriedFirst(cached));
+            }
+        }
+    }
+}

@@ -1,0 +1,476 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Finds the leader and keeps one connection to it. Owned by the loop.
+ *
+ * <p>A node that does not answer promptly may be dead or just far away. So the next one is tried in
+ * parallel, and the first to answer is used.
+ *
+ * <p>Behind a load balancer, the address at which nodes name the leader may be unreachable. The
+ * link then reconnects through the balancer until it meets the leader, at the pace of {@link
+ * Redials}.
+ *
+ * <p>Requests on a lost connection get no answer: the owner is told of the loss and sends them
+ * again on the next connection. The same holds for requests that a node refuses because it does not
+ * lead.
+ */
+public final class LeaderLink {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
+
+    /** Nodes name a dead leader until they miss it; it is not tried again for this long. */
+    private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Two nodes that name each other must not send a client back and forth without a pause. */
+    private static final int MAX_HINTS_IN_A_ROW = 2;
+
+    /**
+     * How long a node gets to name the next leader or to become it, if it led until now or another
+     * node has named it. A leader that steps down learns its successor sooner than a search among
+     * the other nodes would end.
+     */
+    private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+    /** After a connection that served this long, pauses start short again. */
+    private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long LONGEST_REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final double PAUSE_GROWTH = 1.25;
+
+    private final Loop loop;
+    private final Transport transport;
+    private final Endpoints endpoints;
+    private final Owner owner;
+    private final Settings settings;
+    private final Backoff backoff;
+    private final Redials redials;
+    private final SearchLog searchLog;
+    private final CredentialsCheck credentials;
+
+    /** Nodes that did not answer in time but still may, while the search goes on. */
+    private final List<Attempt> lateAttempts = new ArrayList<>();
+
+    private @Nullable Attempt current;
+
+    /** The address that answered last, if it is a {@linkplain Endpoints#isFront front}. */
+    private @Nullable Address front;
+
+    private Loop.@Nullable Timer pause;
+    private int hintsInARow;
+    private boolean closed;
+
+    /**
+     * How to speak with nodes.
+     *
+     * @param hello the first request on each connection
+     * @param silenceNanos after which a node that does not answer counts as dead
+     */
+    public record Settings(Request.Hello hello, long silenceNanos) {}
+
+    /** The owner of the link. */
+    public interface Owner {
+        /** A node answers. Whether it leads shows at the first request. */
+        void linkUp();
+
+        /** The connection is lost, and all requests without an answer with it. */
+        void linkDown();
+
+        /** The leader does not know this client's credentials. The search goes on all the same. */
+        void denied(Response.Refused refused);
+
+        void pushed(Response response);
+    }
+
+    /** Handles the response to one request. */
+    public interface ResponseHandler {
+        /**
+         * Handles the response.
+         *
+         * @param sentNanos when the request was handed to the connection, or a little earlier
+         */
+        void answered(Response response, long sentNanos);
+    }
+
+    /** Creates the link, which does nothing until {@link #connect}. */
+    public LeaderLink(
+            Loop loop,
+            Transport transport,
+            Endpoints endpoints,
+            RandomGenerator random,
+            Settings settings,
+            Owner owner) {
+        this.loop = loop;
+        this.transport = transport;
+        this.endpoints = endpoints;
+        this.owner = owner;
+        this.searchLog = new SearchLog(endpoints);
+        this.settings = settings;
+        this.credentials = new CredentialsCheck(settings.hello().login());
+        this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
+        this.redials = new Redials(random);
+    }
+
+    /** Starts to search for the leader, unless there is a connection or a search. */
+    public void connect() {
+        if (!closed && current == null && pause == null) {
+            connectTo(endpoints.next(), false);
+        }
+    }
+
+    public boolean isUp() {
+        return current != null && current.up;
+    }
+
+    /** Whether the connected node has shown that it leads. */
+    public boolean hasLeader() {
+        return current != null && current.up && current.leads;
+    }
+
+    /** Sends a request to the connected node; only while {@link #isUp}. */
+    public void send(Request request, ResponseHandler handler) {
+        if (current == null) {
+            throw new IllegalStateException("no connection");
+        }
+        current.node.send(request, handler);
+    }
+
+    /** The connected node has done what only a leader can do. */
+    public void confirmLeader() {
+        if (current != null) {
+            current.confirmLeader();
+            checkCredentials();
+        }
+    }
+
+    /** Finds out, once for each connection, whether the leader ignores the credentials. */
+    public void checkCredentials() {
+        if (current != null && !current.isChecked) {
+            current.isChecked = true;
+            credentials.ask(current.node);
+        }
+    }
+
+    /** The connected node is too busy for a request. */
+    public void busy(String reason) {
+        if (current != null) {
+            endpoints.busy(current.address, reason);
+        }
+    }
+
+    /**
+     * The connected node is overloaded, or opens no sessions yet after a restore. While it leads,
+     * no other node can do better. It is left after a while all the same, in case it no longer
+     * leads and does not notice.
+     */
+    public void refused(String reason) {
+        busy(reason);
+        Attempt attempt = current;
+        if (attempt != null && attempt.node.isOlderThan(LONGEST_REFUSAL_NANOS)) {
+            leave(attempt, reason, null);
+        } else {
+            searchLog.notServed(loop.nanoTime());
+        }
+    }
+
+    /** Gives up the connected node, unless the connection is very young, and resumes the search. */
+    public void abandon(String reason) {
+        Attempt attempt = current;
+        if (attempt != null && attempt.node.isEstablished()) {
+            leave(attempt, reason, null);
+        }
+    }
+
+    public void close() {
+        closed = true;
+        endPause();
+        if (current != null) {
+            current.end();
+            current = null;
+        }
+        closeLate();
+    }
+
+    private void endPause() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
+        }
+    }
+
+    private void closeLate() {
+        lateAttempts.forEach(Attempt::end);
+        lateAttempts.clear();
+    }
+
+    private void connectTo(Address address, boolean isHinted) {
+        Attempt attempt = new Attempt(address, isHinted);
+        current = attempt;
+        attempt.node.open(transport, address);
+    }
+
+    /**
+     * Uses the first node to answer, and drops the others. A front answers sooner than a distant
+     * leader, so it does not end the attempt at a named leader.
+     */
+    private void use(Attempt first) {
+        boolean wasUp = isUp();
+        if (lateAttempts.remove(first)) {
+            if (current != null) {
+                current.end();
+            }
+            endPause();
+            current = first;
+        }
+        front = endpoints.isFront(first.address) ? first.address : null;
+        for (Attempt late : List.copyOf(lateAttempts)) {
+            if (!late.isHinted || !endpoints.mayBeBehind(late.address, first.address)) {
+                lateAttempts.remove(late);
+                late.end();
+            }
+        }
+        endpoints.succeeded(first.address);
+        if (wasUp) {
+            owner.linkDown();
+        }
+        if (current == first) {
+            first.up = true;
+            owner.linkUp();
+        }
+    }
+
+    private void tryNextBeside(Attempt attempt, String reason) {
+        long now = loop.nanoTime();
+        endpoints.failed(attempt.address, reason, now);
+        LOG.debug("trying the next node beside {}: {}", attempt.address, reason);
+        current = null;
+        lateAttempts.add(attempt);
+        searchLog.notServed(now);
+        continueSearch(attempt.address, null);
+    }
+
+    private void fail(Attempt attempt, String reason) {
+        endpoints.failed(attempt.address, reason, loop.nanoTime());
+        if (attempt.leads && attempt.node.isBroken()) {
+            redials.leaderLost(loop.nanoTime());
+        }
+        if (lateAttempts.remove(attempt)) {
+            attempt.end();
+        } else {
+            leave(attempt, reason, null);
+        }
+    }
+
+    private void leave(Attempt attempt, String reason, @Nullable Address hint) {
+        if (current != attempt) {
+            return;
+        }
+        LOG.debug("leaving {}: {}", attempt.address, reason);
+        current = null;
+        attempt.end();
+        searchLog.notServed(loop.nanoTime());
+        if (attempt.hasLedLong()) {
+            backoff.reset();
+        }
+        if (attempt.up) {
+            owner.linkDown();
+        }
+        if (closed || current != null || pause != null) {
+            return;
+        }
+        if (attempt.awaitsLeader && hint == null) {
+            // The wait for a leader served as the pause before the next node.
+            hintsInARow = 0;
+            connectTo(attempt.redialsNext ? endpoints.nextFront() : endpoints.next(), false);
+        } else {
+            continueSearch(attempt.address, hint);
+        }
+    }
+
+    private void continueSearch(Address left, @Nullable Address hint) {
+        if (hint != null && mayFollow(hint, left)) {
+            hintsInARow++;
+            connectTo(hint, true);
+            return;
+        }
+        if (front != null && endpoints.mayBeBehind(left, front)) {
+            // Members may all be unreachable, so no time is spent on two of them in a row.
+            connectTo(front, false);
+            return;
+        }
+        hintsInARow = 0;
+        boolean isRedial = redials.isDue() && endpoints.isFront(left);
+        pause =
+                loop.schedule(
+                        () -> {
+                            pause = null;
+                            connectTo(isRedial ? endpoints.nextFront() : endpoints.next(), false);
+                        },
+                        isRedial ? redials.nextPauseNanos() : backoff.nextNanos());
+    }
+
+    private boolean mayFollow(Address hint, Address from) {
+        endpoints.learn(hint);
+        return !hint.equals(from)
+                && hintsInARow < MAX_HINTS_IN_A_ROW
+                && lateAttempts.stream().noneMatch(late -> late.address.equals(hint))
+                && !endpoints.failedWithin(hint, AVOID_FAILED_NANOS, loop.nanoTime());
+    }
+
+    /** One attempt to use a node as the leader. */
+    private final class Attempt implements NodeConnection.Owner {
+        private final Address address;
+        private final boolean isHinted;
+        private final NodeConnection node = new NodeConnection(loop, settings, this);
+        private Loop.Timer leaderTimer = Loop.Timer.NONE;
+        private boolean up;
+        private boolean awaitsLeader;
+        private boolean redialsNext;
+        private boolean isChecked;
+        private boolean leads;
+        private long leadsSinceNanos;
+
+        Attempt(Address address, boolean isHinted) {
+            this.address = address;
+            this.isHinted = isHinted;
+        }
+
+        @Override
+        public void greeted(String nodeId) {
+            endpoints.identified(address, nodeId);
+            use(this);
+        }
+
+        @Override
+        public void late(String reason) {
+            tryNextBeside(this, reason);
+        }
+
+        @Override
+        public void failed(String reason) {
+            fail(this, reason);
+        }
+
+        @Override
+        public void denied(Response.Refused refused) {
+            fail(this, ResponseText.of(refused));
+            owner.denied(refused);
+        }
+
+        @Override
+        public void pushed(Response response) {
+            owner.pushed(response);
+        }
+
+        @Override
+        public void leaderNamed(@Nullable Address leader, boolean isPush) {
+            if (isPush && address.equals(leader)) {
+                leadsAgain();
+            } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
+                askAgain();
+            } else if (leader != null && mayFollow(leader, address)) {
+                leave(this, "does not lead", leader);
+            } else if (!awaitsLeader) {
+                planRedial(leader);
+                waitForLeader();
+            }
+        }
+
+        /** The node may have named itself, by an address that this client does not know it by. */
+        private void askAgain() {
+            if (!awaitsLeader) {
+                suspend();
+            }
+            if (current == this) {
+                leadsAgain();
+            }
+        }
+
+        private void planRedial(@Nullable Address leader) {
+            redials.stop();
+            if (leader == null) {
+                endpoints.forgetMisses();
+            } else if (endpoints.mayBeBehind(leader, address)) {
+                endpoints.missedLeader(address, leader);
+                if (!endpoints.isPinned(address)) {
+                    redials.leaderNamed(leader, loop.nanoTime());
+                }
+            }
+            redialsNext = redials.isDue();
+        }
+
+        @Override
+        public void membersNamed(List<Address> members) {
+            endpoints.learnMembers(members, address);
+        }
+
+        private void leadsAgain() {
+            if (awaitsLeader) {
+                awaitsLeader = false;
+                leaderTimer.cancel();
+                up = true;
+                owner.linkUp();
+            }
+        }
+
+        /** Waits for a while: a node that learns of a new leader names it at once. */
+        private void waitForLeader() {
+            leaderTimer =
+                    loop.schedule(() -> leave(this, "knows no leader", null), leaderTimeoutNanos());
+            suspend();
+        }
+
+        private void suspend() {
+            awaitsLeader = true;
+            isChecked = false;
+            node.dropCalls();
+            if (up) {
+                up = false;
+                owner.linkDown();
+            }
+        }
+
+        private long leaderTimeoutNanos() {
+            if (redialsNext) {
+                return redials.nextPauseNanos();
+            }
+            long pause = backoff.nextNanos();
+            return leads || isHinted ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
+        }
+
+        void confirmLeader() {
+            hintsInARow = 0;
+            closeLate();
+            redials.stop();
+            endpoints.forgetMisses();
+            if (!leads) {
+                leads = true;
+                leadsSinceNanos = loop.nanoTime();
+                searchLog.leaderFound(leadsSinceNanos);
+            }
+        }
+
+        boolean hasLedLong() {
+            return leads && loop.nanoTime() - leadsSinceNanos > STEADY_NANOS;
+        }
+
+        void end() {
+            leaderTimer.cancel();
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.Backoff;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Paces the search for a leader that nodes name, but whose own address is unreachable. The only way
+ * to it is to reconnect through the load balancer until that picks the leader, so the first pauses
+ * are short. Each leader gets a limited number of them, and a cluster without a leader gets none.
+ * Owned by the loop.
+ */
+final class Redials {
+    /** A random pick among five nodes misses the leader this often once in a million searches. */
+    private static final int MAX_PER_LEADER = 64;
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** All pauses for one leader add up to about five seconds, the default request timeout. */
+    private static final double PAUSE_GROWTH = 1.06;
+
+    /** A leader that nobody has named for this long gets a new series of redials. */
+    private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** For about this long, followers still name a leader that has died. */
+    private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    /** Limits what a broken node can cause by naming ever new leaders. */
+    private static final int MAX_LEADERS = 8;
+
+    private final RandomGenerator random;
+    private final Map<Address, Series> byLeader = new HashMap<>();
+    private @Nullable Series current;
+    private boolean mayBeElecting;
+    private long lostNanos;
+    private @Nullable Address lostLeader;
+
+    private final class Series {
+        private final Backoff pauses =
+                new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, PAUSE_GROWTH, random);
+        private int left = MAX_PER_LEADER;
+        private long namedNanos;
+    }
+
+    Redials(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /** The connection to the leader broke. The leader that is named next is probably dead. */
+    void leaderLost(long nowNanos) {
+        mayBeElecting = true;
+        lostNanos = nowNanos;
+        lostLeader = null;
+    }
+
+    /** A node names a leader that cannot be reached at its own address. */
+    void leaderNamed(Address leader, long nowNanos) {
+        byLeader.values().removeIf(series -> nowNanos - series.namedNanos > FORGET_NANOS);
+        current = null;
+        if (isProbablyDead(leader, nowNanos)) {
+            return;
+        }
+        if (byLeader.containsKey(leader) || byLeader.size() < MAX_LEADERS) {
+            Series series = byLeader.computeIfAbsent(leader, unknown -> new Series());
+            series.namedNanos = nowNanos;
+            current = series;
+        }
+    }
+
+    private boolean isProbablyDead(Address leader, long nowNanos) {
+        if (lostLeader == null) {
+            lostLeader = leader;
+        }
+        return mayBeElecting && nowNanos - lostNanos < ELECTION_NANOS && leader.equals(lostLeader);
+    }
+
+    /** The leader is found, there is none, or redialing does not lead to it. */
+    void stop() {
+        current = null;
+    }
+
+    boolean isDue() {
+        return current != null && current.left > 0;
+    }
+
+    /** Returns the pause before the next redial; only if one {@link #isDue}. */
+    long nextPauseNanos() {
+        if (current == null) {
+            throw new IllegalStateException("no redial is due");
+        }
+        current.left--;
+        return current.pauses.nextNanos();
+    }
+}

@@ -1,0 +1,70 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.Durations;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Warns when no leader is found for long: calls that wait for a lock keep waiting then, and nobody
+ * would know why. Owned by the loop.
+ */
+public final class SearchLog {
+    private static final Logger LOG = LoggerFactory.getLogger(SearchLog.class);
+    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Endpoints endpoints;
+    private boolean isSearching;
+    private boolean hasWarned;
+    private long sinceNanos;
+    private long latestNanos;
+    private long dueNanos;
+
+    SearchLog(Endpoints endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    /**
+     * The client has left a node, or was refused by it, and the search continues. If it had stayed
+     * with the node for a minute, a new search begins: without requests, a client stays with any
+     * node that answers.
+     */
+    void notServed(long nowNanos) {
+        boolean isSameSearch = isSearching && nowNanos - latestNanos < AGAIN_NANOS;
+        latestNanos = nowNanos;
+        if (!isSameSearch) {
+            isSearching = true;
+            hasWarned = false;
+            sinceNanos = nowNanos;
+            dueNanos = nowNanos + FIRST_NANOS;
+        } else if (nowNanos - dueNanos >= 0) {
+            hasWarned = true;
+            dueNanos = nowNanos + AGAIN_NANOS;
+            LOG.warn(
+                    "still searching for the leader: {}",
+                    noAnswer(duration(nowNanos), endpoints.failures()));
+        }
+    }
+
+    /** The leader is found, and serves this client. */
+    void leaderFound(long nowNanos) {
+        if (hasWarned) {
+            LOG.info("found the leader after {}", Durations.seconds(duration(nowNanos)));
+        }
+        isSearching = false;
+        hasWarned = false;
+    }
+
+    private Duration duration(long nowNanos) {
+        return Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos));
+    }
+
+    public static String noAnswer(Duration tried, String nodes) {
+        return "the cluster has not answered within %s; tried %s; check that a majority of the nodes is up, that the endpoints are right, and that the cluster is not overloaded"
+                .formatted(Durations.seconds(tried), nodes);
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.ResponseFrame;
+
+/** Connections to nodes. All calls and events are on the client's loop. */
+public interface Transport {
+
+    /** Starts to connect. The listener is never called before this method returns. */
+    Connection connect(Address address, Listener listener);
+
+    /** One connection, established or not. */
+    interface Connection {
+        /** Queues a frame; frames queued in one turn of the loop are sent together. */
+        void send(RequestFrame frame);
+
+        /** Closes the connection without telling the listener. */
+        void close();
+
+        /** Whether the client has shown the node a certificate. */
+        default boolean showsCertificate() {
+            return false;
+        }
+    }
+
+    /** Receives the events of a connection. */
+    interface Listener {
+        void connected();
+
+        void received(ResponseFrame frame);
+
+        /** The connection failed or was closed. This is the last event. */
+        void closed(String reason);
+    }
+}

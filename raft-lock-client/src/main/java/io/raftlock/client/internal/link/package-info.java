@@ -1,0 +1,5 @@
+/** Finds the leader and keeps a connection to it. Knows neither sessions nor the API. */
+@NullMarked
+package io.raftlock.client.internal.link;
+
+import org.jspecify.annotations.NullMarked;

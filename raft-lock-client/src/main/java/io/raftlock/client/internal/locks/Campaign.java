@@ -1,0 +1,174 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.Candidate;
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.SessionExpiredException;
+import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.calls.HeldGrant;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One candidate, on a thread of its own: it waits for the lock of the election, and serves a term
+ * whenever it gets it. So no other callback can delay an election or a revocation. Other threads
+ * may query its state and make it resign.
+ */
+public final class Campaign implements Candidate, Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ClusterLock lock;
+    private final AcquireOptions options;
+    private final Role role;
+    private final Loop loop;
+    private final ClientContext context;
+
+    /** Completes on the candidate's thread. Never handed out. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile @Nullable Thread thread;
+    private volatile @Nullable Term leading;
+
+    // Guarded by this.
+    private boolean hasResigned;
+
+    /** Ends what the candidate's thread waits for. */
+    private Runnable wake = () -> {};
+
+    public Campaign(ClusterLock lock, AcquireOptions options, Role role, ClientContext context) {
+        this.lock = lock;
+        this.options = options.whenUnavailable(UnavailablePolicy.WAIT);
+        this.role = role;
+        this.loop = context.loop();
+        this.context = context;
+    }
+
+    @Override
+    public void run() {
+        thread = Thread.currentThread();
+        try {
+            while (!hasResigned()) {
+                campaign();
+            }
+        } finally {
+            ended.complete(null);
+        }
+    }
+
+    private void campaign() {
+        try {
+            long pauseNanos;
+            try (HeldGrant grant = acquire()) {
+                pauseNanos = lead(grant);
+            }
+            pause(pauseNanos);
+        } catch (CancellationException | SessionExpiredException | LockLostException lost) {
+            LOG.debug("a candidate of \"{}\" has to campaign again", lock.name(), lost);
+        } catch (RuntimeException failure) {
+            if (!hasResigned()) {
+                LOG.warn("a candidate of \"{}\" campaigns again in 1 s", lock.name(), failure);
+                pause(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private HeldGrant acquire() {
+        if (!wakeBy(Thread.currentThread()::interrupt)) {
+            throw new CancellationException("the candidate has resigned");
+        }
+        try {
+            return lock.acquirePatiently(options);
+        } finally {
+            boolean unused = wakeBy(() -> {});
+            // The interrupt was meant for the wait alone.
+            unused = Thread.interrupted();
+        }
+    }
+
+    /** Returns the pause before the next campaign, in nanoseconds. */
+    private long lead(HeldGrant grant) {
+        Term term = Term.begin(grant, context.platform());
+        if (!wakeBy(term::end) || term.isOver()) {
+            return 0;
+        }
+        leading = term;
+        try {
+            return role.serve(term, lock.name(), loop);
+        } finally {
+            leading = null;
+        }
+    }
+
+    private void pause(long nanos) {
+        CallPromise<Boolean> over = CallPromise.forThisThread(loop);
+        if (wakeBy(() -> over.complete(true))) {
+            over.await(loop, loop.nanoTime() + nanos);
+        }
+    }
+
+    private synchronized boolean hasResigned() {
+        return hasResigned;
+    }
+
+    /**
+     * Sets what a resignation does to the candidate's thread from now on.
+     *
+     * @return false if the candidate has resigned already
+     */
+    private synchronized boolean wakeBy(Runnable action) {
+        wake = action;
+        return !hasResigned;
+    }
+
+    /** Makes the candidate resign, without waiting for it. */
+    public synchronized void startResigning() {
+        hasResigned = true;
+        wake.run();
+    }
+
+    /**
+     * Returns a future of the end of the candidacy, or nothing if this is the candidate's own
+     * thread, which must not wait for itself.
+     */
+    Optional<CompletableFuture<Void>> end() {
+        return Thread.currentThread() == thread ? Optional.empty() : Optional.of(ended);
+    }
+
+    @Override
+    public Optional<FencingToken> token() {
+        return Optional.ofNullable(leading).flatMap(Term::token);
+    }
+
+    @Override
+    public void resign() {
+        startResigning();
+        if (Thread.currentThread() != thread && !JvmExit.await(ended, loop)) {
+            LOG.warn(
+                    "the JVM is shutting down and a candidate of \"{}\" has not stopped; no longer waiting for it",
+                    lock.name());
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> resignAsync() {
+        startResigning();
+        return ended.thenRunAsync(() -> {}, context.callbacks()::runEvent);
+    }
+
+    @Override
+    public String toString() {
+        return "Candidate[%s, %s]".formatted(lock.name(), isLeader() ? "leader" : "not leader");
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.DistributedLatch;
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.client.SessionExpiredException;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.calls.Commands;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.time.Duration;
+
+/**
+ * The users' view of a latch.
+ *
+ * @param gate a lock that can be had once the latch is open, and then by all
+ */
+record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands commands)
+        implements DistributedLatch {
+
+    /** Checks a count that a latch is to have. */
+    static void require(int count) {
+        if (count < 1 || count > LockMode.MAX_PERMITS) {
+            throw new IllegalArgumentException(
+                    "a latch has a count from 1 to %d, not %d"
+                            .formatted(LockMode.MAX_PERMITS, count));
+        }
+    }
+
+    @Override
+    public String name() {
+        return lockName.value();
+    }
+
+    @Override
+    public int countDown(int by) {
+        requirePositive(by);
+        return count(by);
+    }
+
+    @Override
+    public int countDown(int by, Duration lifetime) {
+        requirePositive(by);
+        long lifetimeMillis = Durations.lifetimeMillis(lifetime);
+        Response answer =
+                commands.runWithLifetime(
+                        lockName,
+                        (session, number, answeredUpTo) ->
+                                new Request.CountDownWithLifetime(
+                                        session,
+                                        number,
+                                        answeredUpTo,
+                                        lockName,
+                                        count,
+                                        by,
+                                        lifetimeMillis));
+        return ((Response.Counted) answer).remaining();
+    }
+
+    private static void requirePositive(int by) {
+        if (by < 1) {
+            throw new IllegalArgumentException("a latch is counted down by at least 1, not " + by);
+        }
+    }
+
+    @Override
+    public boolean delete() {
+        return commands.delete(lockName, LockMode.Kind.LATCH);
+    }
+
+    @Override
+    public int remaining() {
+        return count(0);
+    }
+
+    private int count(int by) {
+        Response answer =
+                commands.run(
+                        lockName,
+                        (session, number, answeredUpTo) ->
+                                new Request.CountDown(
+                                        session, number, answeredUpTo, lockName, count, by));
+        return ((Response.Counted) answer).remaining();
+    }
+
+    // The latch belongs to no session: who waits when one is lost goes on in the next.
+
+    @Override
+    public void await() throws InterruptedException {
+        while (!isOpenInThisSession()) {
+            // The next session.
+        }
+    }
+
+    private boolean isOpenInThisSession() throws InterruptedException {
+        try {
+            gate.lockInterruptibly();
+            leave();
+            return true;
+        } catch (SessionExpiredException lost) {
+            return false;
+        } catch (LockRefusedException refused) {
+            requireOpenDespite(refused);
+            return true;
+        }
+    }
+
+    @Override
+    public boolean await(Duration longest) throws InterruptedException {
+        long since = commands.nanoTime();
+        Duration left = longest;
+        while (true) {
+            try {
+                boolean isOpen = gate.tryLock(left, AcquireOptions.defaults());
+                if (isOpen) {
+                    leave();
+                }
+                return isOpen;
+            } catch (SessionExpiredException lost) {
+                left = longest.minusNanos(commands.nanoTime() - since);
+            } catch (LockRefusedException refused) {
+                requireOpenDespite(refused);
+                return true;
+            }
+        }
+    }
+
+    /** Quotas and the memory limit bound waits, and an open latch needs none. */
+    private void requireOpenDespite(LockRefusedException refused) {
+        if (refused.code() != RefusalCode.LIMIT_REACHED || remaining() > 0) {
+            throw refused;
+        }
+    }
+
+    private void leave() {
+        try {
+            gate.unlock();
+        } catch (LockLostException ended) {
+            // The latch was open, and stays so.
+            return;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "DistributedLatch[%s, count %d]".formatted(lockName, count);
+    }
+}

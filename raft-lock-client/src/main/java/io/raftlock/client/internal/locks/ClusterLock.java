@@ -1,0 +1,287 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.calls.Calls;
+import io.raftlock.client.internal.calls.HeldGrant;
+import io.raftlock.client.internal.hold.AcquireSpec;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The users' view of a lock. Has no state of its own, so all objects of one name are the same lock.
+ */
+public final class ClusterLock implements DistributedLock {
+    private final LockKey key;
+    private final Calls calls;
+    private final ThreadLocal<ThreadOwner> threadOwners;
+    private final AtomicLong ownerNumbers;
+
+    /**
+     * @param threadOwners the client's threads as owners
+     * @param ownerNumbers the last owner number used, of threads and grants alike
+     */
+    ClusterLock(
+            LockKey key,
+            Calls calls,
+            ThreadLocal<ThreadOwner> threadOwners,
+            AtomicLong ownerNumbers) {
+        this.key = key;
+        this.calls = calls;
+        this.threadOwners = threadOwners;
+        this.ownerNumbers = ownerNumbers;
+    }
+
+    /** Returns another lock of the same client. */
+    ClusterLock with(LockName name, LockMode mode) {
+        return new ClusterLock(new LockKey(name, mode), calls, threadOwners, ownerNumbers);
+    }
+
+    @Override
+    public String name() {
+        return key.toString();
+    }
+
+    @Override
+    public List<String> names() {
+        return key.names().stream().map(LockName::value).toList();
+    }
+
+    @Override
+    public void lock() {
+        lockWith(AcquireOptions.defaults());
+    }
+
+    @Override
+    public void lockWith(AcquireOptions options) {
+        boolean unused =
+                acquireForThread(options, spec -> Optional.of(calls.blocking().acquire(spec)));
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        boolean unused =
+                acquireInterruptibly(
+                        AcquireOptions.defaults(),
+                        spec -> Optional.of(calls.blocking().acquireInterruptibly(spec)));
+    }
+
+    @Override
+    public boolean tryLock() {
+        return acquireForThread(AcquireOptions.defaults(), calls.blocking()::tryOnce);
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        long nanos = Objects.requireNonNull(unit, "unit").toNanos(time);
+        return acquireInterruptibly(
+                AcquireOptions.defaults(), spec -> calls.blocking().tryFor(spec, nanos));
+    }
+
+    @Override
+    public boolean tryLock(Duration longest, AcquireOptions options) throws InterruptedException {
+        long nanos = Durations.nanos(Objects.requireNonNull(longest, "longest"));
+        return acquireInterruptibly(options, spec -> calls.blocking().tryFor(spec, nanos));
+    }
+
+    @Override
+    public void unlock() {
+        Hold last = asOwner(owner -> owner.exit(key));
+        if (last != null) {
+            calls.holds().release(last);
+        }
+    }
+
+    @Override
+    public FencingToken fencingToken() {
+        return asOwner(owner -> owner.held(key)).token();
+    }
+
+    @Override
+    public void extend(Duration time) {
+        Objects.requireNonNull(time, "time");
+        calls.holds().extend(asOwner(owner -> owner.held(key)), time);
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(asOwner(owner -> owner.leftNanos(key)));
+    }
+
+    @Override
+    public boolean isHeldByCurrentThread() {
+        return holdCount() > 0;
+    }
+
+    @Override
+    public int holdCount() {
+        return asOwner(owner -> owner.count(key));
+    }
+
+    @Override
+    public LockGrant acquire(AcquireOptions options) {
+        return acquire(options, UnaryOperator.identity());
+    }
+
+    /** Acquires for a candidate, which may wait for as long as its program runs. */
+    HeldGrant acquirePatiently(AcquireOptions options) {
+        return acquire(options, AcquireSpec::patient);
+    }
+
+    private HeldGrant acquire(AcquireOptions options, UnaryOperator<AcquireSpec> change) {
+        try {
+            requireNotInterrupted();
+            return new HeldGrant(
+                    calls.blocking().acquireInterruptibly(change.apply(specOfGrant(options))),
+                    calls.holds());
+        } catch (InterruptedException interrupted) {
+            throw Errors.interrupted(interrupted);
+        }
+    }
+
+    @Override
+    public Optional<LockGrant> tryAcquire(Duration longest, AcquireOptions options) {
+        Objects.requireNonNull(longest, "longest");
+        try {
+            requireNotInterrupted();
+            return calls.blocking()
+                    .tryFor(specOfGrant(options), Durations.nanos(longest))
+                    .map(HeldGrant.factory(calls.holds()));
+        } catch (InterruptedException interrupted) {
+            throw Errors.interrupted(interrupted);
+        }
+    }
+
+    @Override
+    public CompletableFuture<LockGrant> acquireAsync(AcquireOptions options) {
+        return calls.async().acquireAsync(specOfGrant(options));
+    }
+
+    @Override
+    public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
+            Duration longest, AcquireOptions options) {
+        Objects.requireNonNull(longest, "longest");
+        return calls.async().tryAsync(specOfGrant(options), Durations.nanos(longest));
+    }
+
+    /** Acquires the lock for this thread, or only counts up if the thread holds it already. */
+    private <X extends Exception> boolean acquireForThread(
+            AcquireOptions options, Attempt<X> attempt) throws X {
+        Objects.requireNonNull(options, "options");
+        if (ApiAccess.get().valuesOf(options).owner != 0) {
+            throw new IllegalArgumentException("a thread is an owner by itself, and has no name");
+        }
+        ThreadOwner owner = threadOwners.get();
+        try {
+            if (owner.reenter(key)) {
+                return true;
+            }
+            owner.requireNoOverlap(key);
+            Optional<Hold> hold =
+                    attempt.acquire(
+                            AcquireSpec.of(key, owner.number(), options, calls.context().settings())
+                                    .whileHolding(
+                                            owner.cachedInUse(), owner.readHoldUpgradedBy(key)));
+            hold.ifPresent(acquired -> owner.acquired(key, acquired));
+            return hold.isPresent();
+        } catch (LockLostException lost) {
+            owner.upgradeFailed(key);
+            throw lost;
+        } finally {
+            removeIfIdle(owner);
+        }
+    }
+
+    /**
+     * Clears the interrupt flag when it throws, as the methods of {@link
+     * java.util.concurrent.locks.Lock} do.
+     */
+    private boolean acquireInterruptibly(
+            AcquireOptions options, Attempt<InterruptedException> attempt)
+            throws InterruptedException {
+        requireNotInterrupted();
+        try {
+            return acquireForThread(options, attempt);
+        } catch (InterruptedException interrupted) {
+            Thread.interrupted();
+            throw interrupted;
+        }
+    }
+
+    private interface Attempt<X extends Exception> {
+        Optional<Hold> acquire(AcquireSpec spec) throws X;
+    }
+
+    private <T extends @Nullable Object> T asOwner(Function<ThreadOwner, T> call) {
+        ThreadOwner owner = threadOwners.get();
+        try {
+            return call.apply(owner);
+        } finally {
+            removeIfIdle(owner);
+        }
+    }
+
+    /**
+     * A thread that holds nothing keeps no state: it may outlive the client and the application.
+     */
+    private void removeIfIdle(ThreadOwner thread) {
+        if (thread.isIdle()) {
+            threadOwners.remove();
+        }
+    }
+
+    private AcquireSpec specOfGrant(AcquireOptions options) {
+        Objects.requireNonNull(options, "options");
+        if (ApiAccess.get().policyOf(options) == UnavailablePolicy.LOCAL) {
+            throw new IllegalArgumentException(
+                    "UnavailablePolicy.LOCAL is only for locks that threads hold");
+        }
+        long named = ApiAccess.get().valuesOf(options).owner;
+        long owner = named == 0 ? ownerNumbers.incrementAndGet() : named;
+        return AcquireSpec.of(key, owner, options, calls.context().settings());
+    }
+
+    private static void requireNotInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterLock lock
+                && key.equals(lock.key)
+                && ownerNumbers == lock.ownerNumbers;
+    }
+
+    @Override
+    public int hashCode() {
+        return key.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "DistributedLock[" + key + "]";
+    }
+}

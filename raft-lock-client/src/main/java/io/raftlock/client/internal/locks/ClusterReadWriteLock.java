@@ -1,0 +1,19 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.DistributedReadWriteLock;
+
+/** The users' view of a read-write lock. */
+record ClusterReadWriteLock(DistributedLock readLock, DistributedLock writeLock)
+        implements DistributedReadWriteLock {
+
+    @Override
+    public String name() {
+        return readLock.name();
+    }
+
+    @Override
+    public String toString() {
+        return "DistributedReadWriteLock[" + name() + "]";
+    }
+}

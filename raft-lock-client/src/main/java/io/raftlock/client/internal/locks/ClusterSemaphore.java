@@ -1,0 +1,164 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.DistributedSemaphore;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.calls.Calls;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.StoredSummary;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The users' view of a semaphore.
+ *
+ * @param sibling makes the lock of which each hold takes the wanted permits
+ */
+record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock sibling)
+        implements DistributedSemaphore {
+
+    /** Checks a number of permits that a semaphore is to have. */
+    static void require(int permits) {
+        if (permits < 1 || permits > LockMode.MAX_PERMITS) {
+            throw new IllegalArgumentException(
+                    "a semaphore has from 1 to %d permits, not %d"
+                            .formatted(LockMode.MAX_PERMITS, permits));
+        }
+    }
+
+    @Override
+    public String name() {
+        return lockName.value();
+    }
+
+    @Override
+    public void resize(int newPermits) {
+        require(newPermits);
+        Response unused =
+                calls.commands()
+                        .run(
+                                lockName,
+                                (session, number, answeredUpTo) ->
+                                        new Request.ResizeSemaphore(
+                                                session,
+                                                number,
+                                                answeredUpTo,
+                                                lockName,
+                                                newPermits));
+    }
+
+    @Override
+    public void resize(int newPermits, Duration lifetime) {
+        require(newPermits);
+        long lifetimeMillis = Durations.lifetimeMillis(lifetime);
+        Response unused =
+                calls.commands()
+                        .runWithLifetime(
+                                lockName,
+                                (session, number, answeredUpTo) ->
+                                        new Request.ResizeWithLifetime(
+                                                session,
+                                                number,
+                                                answeredUpTo,
+                                                lockName,
+                                                newPermits,
+                                                lifetimeMillis));
+    }
+
+    @Override
+    public boolean resetPermits() {
+        return calls.commands().delete(lockName, LockMode.Kind.SEMAPHORE);
+    }
+
+    @Override
+    public int permitsInForce() {
+        return inUse().map(Response.LockDetails::limit).orElseGet(this::permitsWhileUnused);
+    }
+
+    @Override
+    public int availablePermits() {
+        return inUse().map(ClusterSemaphore::available).orElseGet(this::permitsWhileUnused);
+    }
+
+    private static int available(Response.LockDetails lock) {
+        int listed = lock.holders().stream().mapToInt(LockParty::permits).sum();
+        int unlisted = lock.holderCount() - lock.holders().size();
+        return Math.max(0, lock.limit() - listed - unlisted);
+    }
+
+    private Optional<Response.LockDetails> inUse() {
+        Optional<Response.LockDetails> lock =
+                calls.queries()
+                        .inspect(
+                                lockName,
+                                new Request.DescribeLock(lockName),
+                                Response.LockDetails.class);
+        if (lock.isPresent() && lock.get().lockKind() != LockMode.Kind.SEMAPHORE) {
+            throw ApiAccess.get()
+                    .refused(
+                            RefusalCode.WRONG_KIND,
+                            "the name \"%s\" is in use as another kind of lock than a semaphore"
+                                    .formatted(lockName));
+        }
+        return lock;
+    }
+
+    /** A name sorts before all others that begin with it, so its entries are on the first page. */
+    private int permitsWhileUnused() {
+        Request request = new Request.ListStored("", lockName.value(), "", 1);
+        return calls.queries().inspect(lockName, request, Response.Stored.class).stream()
+                .flatMap(page -> page.entries().stream())
+                .filter(
+                        entry ->
+                                entry.name().equals(lockName)
+                                        && entry.kind() == StoredSummary.Kind.SEMAPHORE)
+                .mapToInt(StoredSummary::count)
+                .findFirst()
+                .orElse(permits);
+    }
+
+    /** Only the cluster knows the number in force, which a resize may have raised. */
+    private DistributedLock lock(int wanted) {
+        if (wanted < 1 || wanted > LockMode.MAX_PERMITS) {
+            throw Errors.impossiblePermits(lockName, permits, wanted);
+        }
+        return sibling.with(lockName, LockMode.semaphore(wanted, permits));
+    }
+
+    @Override
+    public LockGrant acquire(int wanted, AcquireOptions options) {
+        return lock(wanted).acquire(options);
+    }
+
+    @Override
+    public Optional<LockGrant> tryAcquire(int wanted, Duration longest, AcquireOptions options) {
+        return lock(wanted).tryAcquire(longest, options);
+    }
+
+    @Override
+    public CompletableFuture<LockGrant> acquireAsync(int wanted, AcquireOptions options) {
+        return lock(wanted).acquireAsync(options);
+    }
+
+    @Override
+    public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
+            int wanted, Duration longest, AcquireOptions options) {
+        return lock(wanted).tryAcquireAsync(longest, options);
+    }
+
+    @Override
+    public String toString() {
+        return "DistributedSemaphore[%s, %d permits]".formatted(lockName, permits);
+    }
+}

@@ -1,0 +1,36 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.DistributedLock;
+import io.raftlock.client.StripedLock;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.zip.CRC32;
+
+/**
+ * The users' view of a striped lock.
+ *
+ * @param sibling makes the lock of each stripe
+ */
+public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
+        implements StripedLock {
+
+    @Override
+    public DistributedLock get(String key) {
+        Objects.requireNonNull(key, "key");
+        CRC32 hash = new CRC32();
+        hash.update(key.getBytes(StandardCharsets.UTF_8));
+        return sibling.with(new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
+    }
+
+    public static String nameOf(String name, long stripe) {
+        return name + "#" + stripe;
+    }
+
+    @Override
+    public String toString() {
+        return "StripedLock[%s, %d stripes]".formatted(name, stripes);
+    }
+}

@@ -1,0 +1,98 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.Candidate;
+import io.raftlock.client.LeaderElection;
+import io.raftlock.client.LockInfo;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.session.SessionKeeper;
+import io.raftlock.protocol.LockName;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** The candidates and observers of a client. For use by any thread. */
+public final class Elections {
+    private final Loop loop;
+    private final SessionKeeper keeper;
+    private final ClientContext context;
+    private final Set<Campaign> campaigns = new LinkedHashSet<>();
+    private boolean isClosed;
+
+    public Elections(ClientContext context, SessionKeeper keeper) {
+        this.loop = context.loop();
+        this.keeper = keeper;
+        this.context = context;
+    }
+
+    RandomGenerator random() {
+        return context.platform().random();
+    }
+
+    /** Starts a candidate's thread. */
+    synchronized Candidate campaign(ClusterLock lock, AcquireOptions options, Role role) {
+        if (isClosed) {
+            throw Errors.closed();
+        }
+        Campaign campaign = new Campaign(lock, options, role, context);
+        loop.startThread(
+                context.platform().threadName() + "-election",
+                () -> {
+                    try {
+                        campaign.run();
+                    } finally {
+                        remove(campaign);
+                    }
+                });
+        campaigns.add(campaign);
+        return campaign;
+    }
+
+    private synchronized void remove(Campaign campaign) {
+        campaigns.remove(campaign);
+    }
+
+    LeaderElection.Observation observe(
+            LockName name, Consumer<? super Optional<LockInfo>> observer) {
+        LeaderPoll poll = new LeaderPoll(name, observer, loop, keeper, context.callbacks());
+        try {
+            loop.execute(poll::ask);
+        } catch (RejectedExecutionException closed) {
+            throw Errors.closed();
+        }
+        return poll;
+    }
+
+    /**
+     * Makes all candidates resign, and refuses new ones. Does not wait.
+     *
+     * @return whether there were any
+     */
+    public synchronized boolean close() {
+        isClosed = true;
+        campaigns.forEach(Campaign::startResigning);
+        return !campaigns.isEmpty();
+    }
+
+    /** Waits until all candidates have resigned, the time is up, or the thread is interrupted. */
+    public void awaitEnd(long nanos) {
+        CallPromise<Boolean> ended = CallPromise.forThisThread(loop);
+        CompletableFuture<?> unused =
+                CompletableFuture.allOf(ends().toArray(CompletableFuture[]::new))
+                        .thenRun(() -> ended.complete(true));
+        ended.awaitInterruptibly(loop, loop.nanoTime() + nanos);
+    }
+
+    private synchronized List<CompletableFuture<Void>> ends() {
+        return campaigns.stream().map(Campaign::end).flatMap(Optional::stream).toList();
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.ClientThreads;
+import io.raftlock.client.internal.base.Loop;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits for user code without keeping the JVM from exiting. Code that calls {@link System#exit}
+ * blocks until all shutdown hooks have ended, so a hook must not wait for it without a limit.
+ */
+final class JvmExit {
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private JvmExit() {}
+
+    /**
+     * Waits for the future regardless of interrupts, but for at most five more seconds once the JVM
+     * is shutting down.
+     *
+     * @return whether the future is done
+     */
+    static boolean await(CompletableFuture<?> future, Loop loop) {
+        CallPromise<Boolean> done = CallPromise.forThisThread(loop);
+        CompletableFuture<?> unused = future.whenComplete((any, thrown) -> done.complete(true));
+        while (!done.isSettled() && !hasBegun()) {
+            done.await(loop, loop.nanoTime() + CHECK_NANOS);
+        }
+        done.await(loop, loop.nanoTime() + GRACE_NANOS);
+        return done.isSettled();
+    }
+
+    /** The JDK has no query for this, but refuses changes of the hooks from then on. */
+    private static boolean hasBegun() {
+        try {
+            Runtime.getRuntime()
+                    .removeShutdownHook(ClientThreads.daemon("never-started", () -> {}));
+            return false;
+        } catch (IllegalStateException shuttingDown) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.LockKey;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+/**
+ * How many {@code unlock} calls threads still owe for holds whose loss they have been told of.
+ * Those calls free nothing and throw; this provides the reason. Kept by the client and not by the
+ * threads, because many threads never make these calls, and a thread may outlive the client. For
+ * use by any thread.
+ */
+public final class OwedUnlocks {
+    /**
+     * Limit for each thread. The oldest are forgotten: their {@code unlock} then reports that the
+     * lock is not held.
+     */
+    private static final int MAX_NAMES = 1_000;
+
+    private final Map<Thread, PerThread> threads = new WeakHashMap<>();
+
+    private record Owed(long count, LossReason reason) {}
+
+    private static final class PerThread extends LinkedHashMap<LockKey, Owed> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<LockKey, Owed> eldest) {
+            return size() > MAX_NAMES;
+        }
+    }
+
+    /** Adds unlocks that the calling thread owes, because of its latest loss. */
+    public synchronized void add(LockKey lock, int count, LossReason reason) {
+        if (count > 0) {
+            PerThread unlocks =
+                    threads.computeIfAbsent(Thread.currentThread(), thread -> new PerThread());
+            Owed before = unlocks.remove(lock);
+            unlocks.put(lock, new Owed(before == null ? count : before.count + count, reason));
+        }
+    }
+
+    /** Returns why the calling thread lost the lock, or null if it owes no unlock for it. */
+    public synchronized @Nullable LossReason reason(LockKey lock) {
+        PerThread unlocks = threads.get(Thread.currentThread());
+        Owed owed = unlocks == null ? null : unlocks.get(lock);
+        return owed == null ? null : owed.reason;
+    }
+
+    /**
+     * Counts one unlock of the calling thread, and returns the result that {@link #reason} had
+     * before.
+     */
+    public synchronized @Nullable LossReason countUnlock(LockKey lock) {
+        PerThread unlocks = threads.get(Thread.currentThread());
+        Owed owed = unlocks == null ? null : unlocks.get(lock);
+        if (unlocks == null || owed == null) {
+            return null;
+        }
+        if (owed.count > 1) {
+            unlocks.put(lock, new Owed(owed.count - 1, owed.reason));
+        } else {
+            unlocks.remove(lock);
+            if (unlocks.isEmpty()) {
+                threads.remove(Thread.currentThread());
+            }
+        }
+        return owed.reason;
+    }
+}

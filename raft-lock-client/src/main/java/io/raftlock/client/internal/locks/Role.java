@@ -1,0 +1,79 @@
+package io.raftlock.client.internal.locks;
+
+import io.raftlock.client.LeaderListener;
+import io.raftlock.client.LeaderTask;
+import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.Loop;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** What a candidate does while it is the leader. Owned by the candidate's thread. */
+public sealed interface Role {
+
+    /**
+     * Returns when the candidate has stopped working as the leader.
+     *
+     * @return how long it pauses before it campaigns again, in nanoseconds
+     */
+    long serve(Term term, String election, Loop loop);
+
+    /** Leads until the term is ended from outside, and tells a listener of both ends. */
+    record Listening(LeaderListener listener) implements Role {
+        private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+
+        // Both catch Throwable: some languages throw checked exceptions without declaring them.
+        @Override
+        public long serve(Term term, String election, Loop loop) {
+            try {
+                term.run(listener::onElected);
+            } catch (Throwable thrown) {
+                LOG.warn("onElected of a candidate of \"{}\" threw", election, thrown);
+            }
+            term.awaitEnd(loop);
+            try {
+                listener.onRevoked();
+            } catch (Throwable thrown) {
+                LOG.warn("onRevoked of a candidate of \"{}\" threw", election, thrown);
+            }
+            return 0;
+        }
+    }
+
+    /** Leads for as long as a task runs. */
+    final class Working implements Role {
+        private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+        private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+        private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+        private final LeaderTask task;
+        private final Backoff pauses;
+
+        public Working(LeaderTask task, RandomGenerator random) {
+            this.task = task;
+            pauses = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, 2, random);
+        }
+
+        @Override
+        public long serve(Term term, String election, Loop loop) {
+            long start = loop.nanoTime();
+            try {
+                term.run(task);
+            } catch (Throwable thrown) {
+                if (thrown instanceof InterruptedException && term.isOver()) {
+                    LOG.debug("the task of the leader of \"{}\" was interrupted", election);
+                } else {
+                    LOG.warn("the leader of \"{}\" steps down: its task threw", election, thrown);
+                }
+            }
+            // Only a task that keeps ending early by itself is held back for longer and longer.
+            if (term.isOver() || loop.nanoTime() - start >= LONGEST_PAUSE_NANOS) {
+                pauses.reset();
+            }
+            return pauses.nextNanos();
+        }
+    }
+}

@@ -1,0 +1,19 @@
+/**
+ * The client's implementation, which is not API. This package puts the parts together and closes
+ * them. Each package below uses only those after it:
+ *
+ * <ol>
+ *   <li>{@code locks}: the kinds of lock, elections, and threads as owners
+ *   <li>{@code calls}: from the caller's thread to the loop and back
+ *   <li>{@code session}: one session, its lease, and what it waits for and holds
+ *   <li>{@code request}: requests that take effect once, however often they are sent
+ *   <li>{@code hold}: one hold, and when it ends
+ *   <li>{@code bridge}: settings, exceptions and values, between the API and the rest
+ *   <li>{@code link}: finding the leader and staying connected
+ *   <li>{@code base}: the loop, callback threads, and values that the API itself uses
+ * </ol>
+ */
+@NullMarked
+package io.raftlock.client.internal;
+
+import org.jspecify.annotations.NullMarked;

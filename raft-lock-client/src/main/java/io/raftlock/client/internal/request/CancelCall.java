@@ -1,0 +1,25 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+
+/**
+ * Cancels an acquire that its caller no longer wants, whether it waits, holds, or has yet to
+ * arrive.
+ */
+public final class CancelCall extends NumberedRequest {
+    private final AcquireCall acquire;
+
+    CancelCall(AcquireCall acquire) {
+        this.acquire = acquire;
+    }
+
+    public AcquireCall acquire() {
+        return acquire;
+    }
+
+    @Override
+    Request toRequest(SessionId in, long answeredUpTo) {
+        return new Request.CancelAcquire(in, number(), answeredUpTo, acquire.number());
+    }
+}

@@ -1,0 +1,48 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+/**
+ * A request that acquires nothing and concerns no hold. Its promise gets the answer, even a
+ * refusal.
+ */
+public final class CommandCall extends NumberedRequest {
+    private final LockName name;
+    private final Factory factory;
+    private final CallPromise<Response> promise;
+
+    /** Makes the request once it has a session and a number. */
+    public interface Factory {
+        Request create(SessionId session, long number, long answeredUpTo);
+    }
+
+    public CommandCall(LockName name, Factory factory, CallPromise<Response> promise) {
+        this.name = name;
+        this.factory = factory;
+        this.promise = promise;
+    }
+
+    public CallPromise<Response> promise() {
+        return promise;
+    }
+
+    /** The session has ended, and with it the way to learn the outcome. */
+    public void lost(LossReason reason, String explanation) {
+        if (wasSent()) {
+            promise.fail(() -> Errors.commandUnconfirmed(name));
+        } else {
+            promise.fail(() -> Errors.sessionExpired(reason, explanation));
+        }
+    }
+
+    @Override
+    Request toRequest(SessionId in, long answeredUpTo) {
+        return factory.create(in, number(), answeredUpTo);
+    }
+}

@@ -1,0 +1,161 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.LockDetails;
+import io.raftlock.client.LockInfo;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Asks the leader for holders of locks. This changes nothing and needs no session, so each request
+ * is sent on every new connection until it is answered. Owned by the loop.
+ */
+public final class DescribeCalls {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final LockName PINGED = new LockName("ping");
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final Set<DescribeCall<?>> open = new LinkedHashSet<>();
+
+    public DescribeCalls(Loop loop, LeaderLink link) {
+        this.loop = loop;
+        this.link = link;
+    }
+
+    /**
+     * One question about a lock.
+     *
+     * @param reader returns what the answer says, or null if it answers something else
+     */
+    public record DescribeCall<T>(
+            LockName name,
+            Request request,
+            Function<Response, @Nullable T> reader,
+            CallPromise<Optional<T>> promise) {
+
+        /** Completes the call if that is an answer. */
+        boolean read(Response response) {
+            T found = reader.apply(response);
+            return found != null && promise.complete(Optional.of(found));
+        }
+    }
+
+    public static DescribeCall<LockInfo> holder(
+            LockName name, CallPromise<Optional<LockInfo>> promise) {
+        return new DescribeCall<>(
+                name,
+                new Request.Describe(name),
+                response ->
+                        response instanceof Response.LockHeld held
+                                ? Descriptions.info(name, held)
+                                : null,
+                promise);
+    }
+
+    /** Asks for an answer that needs a leader and a majority, whatever it says. */
+    public static DescribeCall<LockInfo> ping(CallPromise<Optional<LockInfo>> promise) {
+        return holder(PINGED, promise);
+    }
+
+    public static DescribeCall<LockDetails> details(
+            LockName name, CallPromise<Optional<LockDetails>> promise) {
+        return new DescribeCall<>(
+                name,
+                new Request.DescribeLock(name),
+                response ->
+                        response instanceof Response.LockDetails details
+                                ? Descriptions.details(name, details)
+                                : null,
+                promise);
+    }
+
+    public void start(DescribeCall<?> call) {
+        open.add(call);
+        runOrFail(
+                call,
+                () -> {
+                    if (link.isUp()) {
+                        send(call);
+                    } else {
+                        link.connect();
+                    }
+                });
+    }
+
+    /** Whatever the step throws is reported to the caller. */
+    private void runOrFail(DescribeCall<?> call, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error thrown) {
+            open.remove(call);
+            call.promise.fail(() -> Errors.internalError(thrown));
+        }
+    }
+
+    /** The caller has given up. */
+    public void giveUp(DescribeCall<?> call) {
+        open.remove(call);
+    }
+
+    public void linkUp() {
+        List.copyOf(open).forEach(call -> runOrFail(call, () -> send(call)));
+    }
+
+    /** The cluster does not serve this client. */
+    public void refused(Response.Refused refused) {
+        List<DescribeCall<?>> failed = List.copyOf(open);
+        open.clear();
+        failed.forEach(call -> call.promise.fail(() -> Errors.refusal(call.name, refused)));
+    }
+
+    /** The client is closed. */
+    public void end() {
+        open.forEach(call -> call.promise.fail(Errors::closed));
+        open.clear();
+    }
+
+    private void send(DescribeCall<?> call) {
+        link.send(
+                call.request, (response, sent) -> runOrFail(call, () -> answered(call, response)));
+    }
+
+    private void answered(DescribeCall<?> call, Response response) {
+        if (call.read(response)) {
+            open.remove(call);
+            link.checkCredentials();
+        } else if (response instanceof Response.LockFree) {
+            open.remove(call);
+            link.checkCredentials();
+            call.promise.complete(Optional.empty());
+        } else if (response instanceof Response.Refused refused
+                && refused.code() != ErrorCode.BUSY) {
+            open.remove(call);
+            call.promise.fail(() -> Errors.refusal(call.name, refused));
+        } else {
+            Loop.Timer unused = loop.schedule(() -> sendAgain(call), PAUSE_NANOS);
+        }
+    }
+
+    private void sendAgain(DescribeCall<?> call) {
+        if (open.contains(call) && link.isUp()) {
+            send(call);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Objects;
+
+/**
+ * A request that takes effect only once: it is sent again under the same number until it is
+ * answered. Owned by the loop.
+ */
+public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandler
+        permits AcquireCall, CancelCall, CommandCall, ExtendCall, ReleaseCall, RenewCall {
+    private static final Logger LOG = LoggerFactory.getLogger(NumberedRequest.class);
+
+    private @Nullable Session session;
+    private long number;
+    private long firstSentNanos;
+    private long lastSentNanos;
+    private int sends;
+    private int retries;
+    private boolean answered;
+
+    /** The session that a request belongs to. */
+    public interface Session {
+        void answered(NumberedRequest request, Response response, long sentNanos);
+
+        /** The caller has given up: whatever its acquire gets must be released. */
+        void giveUp(AcquireCall call);
+
+        /** Takes a command back; false if it was sent. */
+        boolean withdraw(CommandCall call);
+
+        /** Whether the client is connected to a node that has shown that it leads. */
+        boolean hasLeader();
+    }
+
+    /**
+     * Starts the request on the loop. If that throws, the request fails, because its caller waits
+     * for the result.
+     */
+    public final void begin(Loop loop, Runnable step) {
+        loop.execute(
+                () -> {
+                    try {
+                        step.run();
+                    } catch (RuntimeException | Error thrown) {
+                        failed(thrown);
+                    }
+                });
+    }
+
+    /** Adds the request to a session, which numbers it when it is sent. */
+    public final void join(Session newSession) {
+        session = newSession;
+        number = 0;
+        sends = 0;
+        answered = false;
+    }
+
+    /** Returns the session of the request, or null if it has none yet. */
+    public final @Nullable Session session() {
+        return session;
+    }
+
+    /** Sets the number, just before the request is sent for the first time. */
+    final void number(long newNumber, long nowNanos) {
+        number = newNumber;
+        firstSentNanos = nowNanos;
+    }
+
+    /** Returns the number, or 0 if the request has not been sent. */
+    public final long number() {
+        return number;
+    }
+
+    public final long firstSentNanos() {
+        return firstSentNanos;
+    }
+
+    public final boolean wasSent() {
+        return number != 0;
+    }
+
+    /**
+     * Whether a frame sent at that time may have had the current number. An acquire that is sent
+     * again under a new number must not take late answers to the old one for its own.
+     */
+    public final boolean wasSentBy(long sentNanos) {
+        return wasSent() && sentNanos - firstSentNanos >= 0;
+    }
+
+    final void countSend(long nowNanos) {
+        sends++;
+        lastSentNanos = nowNanos;
+    }
+
+    final long lastSentNanos() {
+        return lastSentNanos;
+    }
+
+    public final boolean wasSentOnce() {
+        return sends == 1;
+    }
+
+    /** Whether the answer has arrived, so that the request need not be sent again. */
+    public final boolean isAnswered() {
+        return answered;
+    }
+
+    final void markAnswered() {
+        answered = true;
+    }
+
+    /** Returns how often the request was put off before. */
+    final int countRetry() {
+        return retries++;
+    }
+
+    /** Whether another request settles this one, so that it must not be sent again. */
+    boolean isSuperseded() {
+        return false;
+    }
+
+    @Override
+    public final void answered(Response response, long sentNanos) {
+        try {
+            Objects.requireNonNull(session).answered(this, response, sentNanos);
+        } catch (RuntimeException | Error thrown) {
+            failed(thrown);
+        }
+    }
+
+    /** Handles an exception thrown by the client's own code: the caller is told. */
+    final void failed(Throwable thrown) {
+        LOG.warn("a call ended with an internal error of the client", thrown);
+        if (this instanceof ReleaseCall release) {
+            release.promise().fail(() -> Errors.releaseFailed(release.hold().name(), thrown));
+        } else if (this instanceof ExtendCall extend) {
+            extend.promise().fail(() -> Errors.internalError(thrown));
+        } else if (this instanceof CommandCall command) {
+            command.promise().fail(() -> Errors.internalError(thrown));
+        } else if (this instanceof AcquireCall call
+                && call.fail(() -> Errors.internalError(thrown))) {
+            if (session != null) {
+                session.giveUp(call);
+            }
+        }
+    }
+
+    abstract Request toRequest(SessionId in, long answeredUpTo);
+}

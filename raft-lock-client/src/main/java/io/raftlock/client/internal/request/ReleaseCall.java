@@ -1,0 +1,73 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Releases a hold, or detaches it. Its promise fails if the hold was lost before the release took
+ * effect.
+ */
+public final class ReleaseCall extends NumberedRequest {
+    private final Hold hold;
+    private final CallPromise<Hold> promise;
+    private final @Nullable Reservation reservation;
+
+    /** What is to take the place of the hold. */
+    public record Reservation(long millis, long secret) {}
+
+    /**
+     * @param reservation null to leave the lock to others
+     */
+    public ReleaseCall(Hold hold, CallPromise<Hold> promise, @Nullable Reservation reservation) {
+        this.hold = hold;
+        this.promise = promise;
+        this.reservation = reservation;
+    }
+
+    /** Returns a release for which no caller waits. */
+    public static ReleaseCall unawaited(Hold hold) {
+        return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
+    }
+
+    public boolean isDetach() {
+        return reservation != null;
+    }
+
+    public Hold hold() {
+        return hold;
+    }
+
+    public CallPromise<Hold> promise() {
+        return promise;
+    }
+
+    public void lost(LossReason reason) {
+        if (hold.wasReleased()) {
+            // Otherwise the loss was counted when the hold ended.
+            hold.countLoss(reason);
+        }
+        promise.fail(() -> hold.lostException(reason));
+    }
+
+    @Override
+    Request toRequest(SessionId in, long answeredUpTo) {
+        if (reservation != null) {
+            return new Request.DetachHold(
+                    in,
+                    number(),
+                    answeredUpTo,
+                    hold.name(),
+                    hold.owner(),
+                    hold.grantedToken().value(),
+                    reservation.millis(),
+                    reservation.secret());
+        }
+        return new Request.Release(
+                in, number(), answeredUpTo, hold.name(), hold.owner(), hold.grantedToken().value());
+    }
+}

@@ -1,0 +1,300 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Numbers the requests of one session, sends them, and repeats them under the same number until
+ * they are answered. Owned by the loop.
+ *
+ * <p>The cluster keeps each answer until the client acknowledges it, and limits how many it keeps.
+ * So the range of numbers in flight is limited here. Acquires wait for a free slot, and leave some
+ * slots to other requests.
+ */
+public final class RequestSender {
+    private static final int SLOTS = ProtocolLimits.MAX_UNANSWERED_REQUESTS;
+    private static final int MAX_ACQUIRES_IN_FLIGHT = SLOTS / 2;
+    private static final int MAX_IN_FLIGHT = SLOTS - 192;
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int MAX_DOUBLINGS = 6;
+
+    /** Longer than a silent node is waited for. */
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final RandomGenerator random;
+
+    /** The requests in flight, each at its number modulo the length. */
+    private final @Nullable NumberedRequest[] inFlight = new NumberedRequest[SLOTS];
+
+    /** Acquires that have not been sent. */
+    private final Set<AcquireCall> acquires = new LinkedHashSet<>();
+
+    /** Releases, cancels and extensions that have not been sent. */
+    private final ArrayDeque<NumberedRequest> urgent = new ArrayDeque<>();
+
+    private long lastNumber;
+    private long answeredUpTo;
+
+    /** The session that the connection is attached to, or null. */
+    private @Nullable SessionId session;
+
+    /**
+     * Distinguishes connections: after an attach everything has been sent again, and delayed
+     * retries are obsolete.
+     */
+    private long attachments;
+
+    private boolean isCheckScheduled;
+
+    /**
+     * @param usedNumbers numbers from 1 to this one are not used
+     */
+    public RequestSender(Loop loop, LeaderLink link, RandomGenerator random, long usedNumbers) {
+        this.loop = loop;
+        this.link = link;
+        this.random = random;
+        lastNumber = usedNumbers;
+        answeredUpTo = usedNumbers;
+    }
+
+    /** Returns the highest number that was used so far. */
+    public long lastNumber() {
+        return lastNumber;
+    }
+
+    /** The connection is attached to the session. */
+    public void attached(SessionId to) {
+        session = to;
+        attachments++;
+        unanswered().forEach(this::send);
+        sendWaiting();
+    }
+
+    /** The connection is lost, and all answers on the way with it. */
+    public void detached() {
+        session = null;
+    }
+
+    public boolean hasLeader() {
+        return link.hasLeader();
+    }
+
+    public boolean isAttached() {
+        return session != null;
+    }
+
+    public void submit(AcquireCall call) {
+        if (urgent.isEmpty() && acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+            sendFirst(call);
+        } else {
+            acquires.add(call);
+            sendWaiting();
+        }
+    }
+
+    /** Sends a release, a cancel or an extension, ahead of acquires that wait to be sent. */
+    public void submitUrgent(NumberedRequest request) {
+        urgent.add(request);
+        sendWaiting();
+    }
+
+    /** Answers a recall. Needs no number and no retry: the cluster repeats the recall. */
+    public void reportInUse(LockName name) {
+        if (session != null) {
+            link.send(new Request.InUse(session, name), (response, sent) -> {});
+        }
+    }
+
+    /** Removes a call that has not been sent. */
+    public void withdraw(AcquireCall call) {
+        acquires.remove(call);
+    }
+
+    /** Removes a command that has not been sent. */
+    public boolean withdrawUrgent(CommandCall call) {
+        return urgent.remove(call);
+    }
+
+    /** The request has its answer or no longer needs one. */
+    public void settle(NumberedRequest request) {
+        if (request.isAnswered()) {
+            return;
+        }
+        request.markAnswered();
+        inFlight[slot(request.number())] = null;
+        while (answeredUpTo < lastNumber && inFlight[slot(answeredUpTo + 1)] == null) {
+            answeredUpTo++;
+        }
+        sendWaiting();
+    }
+
+    /** The node is busy: retries later, and keeps the reason in case the caller gives up. */
+    public void retryBusy(NumberedRequest request, String reason) {
+        link.busy(reason);
+        retry(request);
+    }
+
+    /** Sends the request again under the same number, a little later. */
+    public void retry(NumberedRequest request) {
+        long attachment = attachments;
+        long number = request.number();
+        Loop.Timer unused =
+                loop.schedule(
+                        () -> {
+                            if (attachment == attachments && number == request.number()) {
+                                send(request);
+                            }
+                        },
+                        retryPauseNanos(request));
+    }
+
+    /** Returns a pause that grows with each retry of the request. */
+    public long retryPauseNanos(NumberedRequest request) {
+        long longest = FIRST_RETRY_NANOS << Math.min(request.countRetry(), MAX_DOUBLINGS);
+        return (long) (longest * (1 + random.nextDouble()) / 2);
+    }
+
+    /** Returns the request in flight with this number, or null. */
+    public @Nullable NumberedRequest find(long number) {
+        return number > answeredUpTo && number <= lastNumber ? inFlight[slot(number)] : null;
+    }
+
+    /** Returns the requests that were sent but not answered, by number. */
+    public List<NumberedRequest> unanswered() {
+        List<NumberedRequest> found = new ArrayList<>();
+        for (long number = answeredUpTo + 1; number <= lastNumber; number++) {
+            NumberedRequest request = inFlight[slot(number)];
+            if (request != null) {
+                found.add(request);
+            }
+        }
+        return found;
+    }
+
+    /** Returns the acquires that have no answer yet, sent or not. */
+    public List<AcquireCall> acquires() {
+        List<AcquireCall> found = new ArrayList<>(acquires);
+        for (NumberedRequest request : unanswered()) {
+            if (request instanceof AcquireCall acquire) {
+                found.add(acquire);
+            }
+        }
+        return found;
+    }
+
+    /** Whether a release or a command has no answer yet. */
+    public boolean isSettling() {
+        return open().anyMatch(
+                        request ->
+                                request instanceof ReleaseCall || request instanceof CommandCall);
+    }
+
+    /** Returns the acquires whose cancels the cluster has not confirmed. */
+    public Stream<AcquireCall> cancelling() {
+        return open().filter(CancelCall.class::isInstance)
+                .map(cancel -> ((CancelCall) cancel).acquire());
+    }
+
+    /** Returns the holds whose releases the cluster has not confirmed. */
+    public Stream<Hold> releasing() {
+        return open().filter(ReleaseCall.class::isInstance)
+                .map(release -> ((ReleaseCall) release).hold());
+    }
+
+    private Stream<NumberedRequest> open() {
+        return Stream.concat(unanswered().stream(), urgent.stream());
+    }
+
+    /** Removes and returns the releases, cancels and extensions that were not sent. */
+    public List<NumberedRequest> takeUnsentUrgent() {
+        List<NumberedRequest> taken = new ArrayList<>(urgent);
+        urgent.clear();
+        return taken;
+    }
+
+    /** Removes and returns the acquires that were not sent. */
+    public List<AcquireCall> takeUnsentAcquires() {
+        List<AcquireCall> taken = new ArrayList<>(acquires);
+        acquires.clear();
+        return taken;
+    }
+
+    private void sendWaiting() {
+        while (!urgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
+            sendFirst(urgent.remove());
+        }
+        while (!acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+            AcquireCall first = acquires.iterator().next();
+            acquires.remove(first);
+            sendFirst(first);
+        }
+    }
+
+    private boolean hasRoom(int limit) {
+        return session != null && lastNumber - answeredUpTo < limit;
+    }
+
+    private void sendFirst(NumberedRequest request) {
+        lastNumber++;
+        request.number(lastNumber, loop.nanoTime());
+        inFlight[slot(lastNumber)] = request;
+        send(request);
+    }
+
+    private void send(NumberedRequest request) {
+        if (session != null && !request.isAnswered() && !request.isSuperseded()) {
+            request.countSend(loop.nanoTime());
+            scheduleCheck();
+            try {
+                link.send(request.toRequest(session, answeredUpTo), request);
+            } catch (RuntimeException | Error thrown) {
+                // The other requests, which are sent in the same turn, are not affected.
+                request.failed(thrown);
+            }
+        }
+    }
+
+    /** A single answer may be lost while others arrive and the connection seems healthy. */
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
+            isCheckScheduled = true;
+            Loop.Timer unused = loop.schedule(this::resendOverdue, OVERDUE_NANOS);
+        }
+    }
+
+    private void resendOverdue() {
+        isCheckScheduled = false;
+        if (session == null) {
+            return;
+        }
+        long now = loop.nanoTime();
+        for (NumberedRequest request : unanswered()) {
+            if (now - request.lastSentNanos() >= OVERDUE_NANOS) {
+                send(request);
+            }
+            scheduleCheck();
+        }
+    }
+
+    private static int slot(long number) {
+        return (int) (number & (SLOTS - 1));
+    }
+}

@@ -1,0 +1,70 @@
+package io.raftlock.client.internal.request;
+
+import io.raftlock.client.internal.base.Loop;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long the cluster takes to answer an acquire, as measured by the client. Updated by the loop;
+ * any thread may read it.
+ */
+public final class RoundTrip {
+    /** How much a try may always exceed its time while it waits for its first answer. */
+    private static final long SHORTEST_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    public static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The first answers in a process are slow, because classes are still being loaded. */
+    private static final int FIRST_ANSWERS = 8;
+
+    private final Loop loop;
+    private volatile long usualNanos;
+
+    /** The slowest recent answer: decays a little with each answer. */
+    private volatile long slowestNanos;
+
+    private volatile boolean isWarm;
+    private int answers;
+
+    public RoundTrip(Loop loop) {
+        this.loop = loop;
+    }
+
+    /**
+     * An answer has arrived. A late one hardly changes the usual time: a pause of the leader or of
+     * this process does not predict the next answer.
+     */
+    void answered(long sentNanos) {
+        long latest = loop.nanoTime() - sentNanos;
+        long usual = usualNanos;
+        if (answers == 0) {
+            usual = latest;
+        } else if (latest < usual) {
+            usual -= (usual - latest) / 2;
+        } else {
+            usual = Math.min(latest, usual + usual / 4 + 1);
+        }
+        usualNanos = usual;
+        slowestNanos = Math.max(latest, slowestNanos - slowestNanos / 32);
+        if (!isWarm) {
+            answers++;
+            isWarm = answers > FIRST_ANSWERS;
+        }
+    }
+
+    /**
+     * Returns how a try should wait. If its time is shorter than an answer usually takes, it does
+     * not queue: the lock would be granted to a caller who has left.
+     */
+    public AcquireCall.WaitMode waitModeFor(long nanos) {
+        return isWarm && nanos < usualNanos
+                ? AcquireCall.WaitMode.NONE
+                : AcquireCall.WaitMode.LIMITED;
+    }
+
+    /** Returns how much a try may exceed its time while it waits for its first answer. */
+    long graceNanos() {
+        long slowest = slowestNanos;
+        return Math.min(LONGEST_GRACE_NANOS, Math.max(SHORTEST_GRACE_NANOS, slowest + slowest / 4));
+    }
+}

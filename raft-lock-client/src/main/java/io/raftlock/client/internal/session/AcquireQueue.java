@@ -1,0 +1,59 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.protocol.ProtocolLimits;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The acquires of a session that wait in the queues of their locks, as far as known. Owned by the
+ * loop.
+ */
+final class AcquireQueue {
+    /** By number, in the order in which keep-alives ask about them. */
+    private final Map<Long, AcquireCall> calls = new LinkedHashMap<>();
+
+    void add(AcquireCall call) {
+        calls.put(call.number(), call);
+    }
+
+    void remove(AcquireCall call) {
+        calls.remove(call.number());
+    }
+
+    @Nullable AcquireCall find(long number) {
+        return calls.get(number);
+    }
+
+    boolean isEmpty() {
+        return calls.isEmpty();
+    }
+
+    Collection<AcquireCall> calls() {
+        return calls.values();
+    }
+
+    /**
+     * Returns the acquires that the next keep-alive asks about; if there are too many for one, they
+     * take turns.
+     */
+    List<Long> nextPending() {
+        int count = Math.min(calls.size(), ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE);
+        List<Long> numbers = new ArrayList<>(count);
+        Iterator<Long> oldest = calls.keySet().iterator();
+        while (numbers.size() < count) {
+            numbers.add(oldest.next());
+        }
+        if (count < calls.size()) {
+            numbers.forEach(number -> calls.put(number, calls.remove(number)));
+        }
+        return numbers;
+    }
+}

@@ -1,0 +1,415 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.Lender;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.CommandCall;
+import io.raftlock.client.internal.request.ExtendCall;
+import io.raftlock.client.internal.request.NumberedRequest;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * One session of a client: its requests, waiting acquires and holds. Begins before the cluster has
+ * opened it, and is replaced by another one when it ends. Owned by the loop; any thread may read
+ * its lease.
+ */
+public final class ClientSession implements Lender, NumberedRequest.Session {
+    private final Loop loop;
+    private final RequestSender sender;
+    private final Keeper keeper;
+    private final SessionSecret secret;
+    private final SessionHolds holds;
+    private final SessionAcquires acquires;
+    private final SessionAnswers answers;
+    private volatile @Nullable Opened opened;
+    private volatile @Nullable LossReason ended;
+
+    /** Set before {@link #ended}. */
+    private volatile String explanation = "";
+
+    private record Opened(SessionId id, Lease lease) {}
+
+    /**
+     * What a session leaves behind: acquires that were never sent, releases without an answer, and
+     * the highest request number that it used.
+     */
+    record Leftovers(List<AcquireCall> unsent, List<ReleaseCall> releases, long lastNumber) {}
+
+    /** The owner of the session. */
+    interface Keeper {
+        /**
+         * The cluster has counted a frame as a sign of life, which extends the lease unless it is
+         * over.
+         */
+        void confirmed(ClientSession session);
+
+        /** A call waits for a lock. */
+        void queued(ClientSession session);
+
+        /** An owner has lost a hold, and may not know. */
+        void holdLost(Hold hold);
+
+        /**
+         * The session has ended.
+         *
+         * @param explanation of the cluster, for people; empty if it gave none
+         */
+        void lost(ClientSession session, LossReason reason, String explanation);
+    }
+
+    /**
+     * @param usedNumbers numbers up to this one are not used: late messages may refer to requests
+     *     of the previous session
+     */
+    ClientSession(ClientContext context, LeaderLink link, long usedNumbers, Keeper keeper) {
+        RandomGenerator secrets = context.platform().secrets();
+        this.loop = context.loop();
+        this.sender = new RequestSender(loop, link, context.platform().random(), usedNumbers);
+        this.secret = new SessionSecret(secrets.nextLong(), secrets.nextLong());
+        this.keeper = keeper;
+        this.holds = new SessionHolds(loop, context.callbacks(), this, sender);
+        this.acquires = new SessionAcquires(this, loop, sender, holds, context.callbacks());
+        this.answers = new SessionAnswers(this, sender, holds, acquires, keeper);
+    }
+
+    SessionSecret secret() {
+        return secret;
+    }
+
+    /** Any thread. */
+    public Optional<SessionId> id() {
+        return Optional.ofNullable(opened).map(Opened::id);
+    }
+
+    /** Any thread. */
+    @Override
+    public boolean isLeaseLive(long nowNanos) {
+        Opened current = opened;
+        return current != null && current.lease.isLive(nowNanos);
+    }
+
+    /** Any thread. */
+    @Override
+    public long leaseLeftNanos(long nowNanos) {
+        Opened current = opened;
+        return current == null ? 0 : current.lease.leftNanos(nowNanos);
+    }
+
+    /** Returns why the session ended, or null. Any thread. */
+    @Nullable LossReason ended() {
+        return ended;
+    }
+
+    /**
+     * Returns how the cluster explained the end of the session, if that is why something was lost;
+     * empty otherwise. Any thread.
+     */
+    @Override
+    public String explanation(LossReason lost) {
+        return lost == ended ? explanation : "";
+    }
+
+    /**
+     * Returns the time until the session is suspect unless it is confirmed; 0 if it is suspect now.
+     */
+    long suspectInNanos(long nowNanos) {
+        Opened current = opened;
+        return current == null ? 0 : current.lease.suspectInNanos(nowNanos);
+    }
+
+    /** The cluster has opened the session for the current connection. */
+    void opened(SessionId id, long ttlNanos, long sentNanos) {
+        opened = new Opened(id, new Lease(ttlNanos, sentNanos));
+    }
+
+    void attached() {
+        id().ifPresent(sender::attached);
+    }
+
+    void detached() {
+        sender.detached();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return sender.hasLeader();
+    }
+
+    boolean isAttached() {
+        return sender.isAttached();
+    }
+
+    /** Any thread. */
+    public LockCache cache() {
+        return holds.cache();
+    }
+
+    public void acquire(AcquireCall call) {
+        acquires.submit(call);
+    }
+
+    public void release(ReleaseCall call) {
+        LossReason reason = ended;
+        if (reason != null) {
+            call.lost(reason);
+            return;
+        }
+        Hold unused = holds.remove(call.hold().number());
+        call.hold().cancelTimer();
+        acquires.holdEnded(call.hold());
+        call.join(this);
+        sender.submitUrgent(call);
+    }
+
+    public void extend(ExtendCall call) {
+        LossReason reason = ended;
+        if (reason != null) {
+            call.lost(reason);
+            return;
+        }
+        Hold hold = call.hold();
+        if (hold.cached() != null && holds.uncached(hold.number()) != hold) {
+            // The cluster would take the new end for that of the lock's next use.
+            call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
+            return;
+        }
+        call.begin(loop.nanoTime());
+        call.join(this);
+        sender.submitUrgent(call);
+    }
+
+    void command(CommandCall call) {
+        call.join(this);
+        sender.submitUrgent(call);
+    }
+
+    @Override
+    public boolean withdraw(CommandCall call) {
+        return !call.wasSent() && sender.withdrawUrgent(call);
+    }
+
+    @Override
+    public void giveUp(AcquireCall call) {
+        if (ended == null) {
+            acquires.giveUp(call);
+        }
+    }
+
+    /** Whether a call waits for a lock. */
+    boolean isInQueue() {
+        return acquires.isInQueue();
+    }
+
+    /** Returns the acquires that the next keep-alive asks about. */
+    List<Long> nextPending() {
+        return acquires.nextPending();
+    }
+
+    /** Returns the calls that wait, for a lock or for the cluster. */
+    public List<AcquireCall> waitingCalls() {
+        return acquires.waiting();
+    }
+
+    /** Cancels the take-ups whose callers have not got their grants, and fails those callers. */
+    public void cancelTakeUps() {
+        for (AcquireCall call : acquires.waiting()) {
+            if (call.isTakeUp()) {
+                call.fail(Errors::closed);
+                giveUp(call);
+            }
+        }
+    }
+
+    /** Whether the cancel of a take-up waits for its answer. */
+    public boolean isCancellingTakeUp() {
+        return sender.cancelling().anyMatch(AcquireCall::isTakeUp);
+    }
+
+    /**
+     * Whether nothing is held and no release, command or cancelled take-up waits for its answer.
+     */
+    public boolean isIdle() {
+        return holds.isEmpty() && !sender.isSettling() && !isCancellingTakeUp();
+    }
+
+    @Override
+    public void answered(NumberedRequest request, Response response, long sentNanos) {
+        answers.answered(request, response, sentNanos);
+    }
+
+    /** The session was alive when that frame arrived, which was after it was sent. */
+    void confirm(long sentNanos) {
+        Opened current = opened;
+        if (current != null) {
+            current.lease.confirm(loop.nanoTime(), sentNanos);
+            keeper.confirmed(this);
+        }
+    }
+
+    void keptAlive(Response.KeptAlive answer, long sentNanos) {
+        if (ended != null) {
+            return;
+        }
+        holds.sampleClock(answer.clockMillis(), sentNanos);
+        // First, so that no thread sees these holds with a longer lease.
+        answer.gone().forEach(holds::gone);
+        answer.recalled().forEach(recall -> recalled(recall, sentNanos));
+        confirm(sentNanos);
+        for (Response.Grant grant : answer.grants()) {
+            granted(grant);
+        }
+        answer.gone().forEach(acquires::vanished);
+        holds.warnOfAbandoned();
+    }
+
+    /** Handles a message that is not an answer. */
+    void pushed(Response response) {
+        if (response instanceof Response.Granted granted) {
+            granted(granted.grant());
+        } else if (response instanceof Response.Recall recall) {
+            recalled(recall, loop.nanoTime());
+        } else if (response instanceof Response.WaitRefused refused) {
+            waitRefused(refused);
+        } else if (response instanceof Response.HoldEnded over) {
+            holdEnded(over.number(), Descriptions.lossReason(over.reason()));
+        } else if (response instanceof Response.SessionEnded over
+                && id().filter(over.session()::equals).isPresent()) {
+            keeper.lost(this, Descriptions.lossReason(over.reason()), "");
+        }
+    }
+
+    /** Handles a grant that is not an answer. One that is known already changes nothing. */
+    private void granted(Response.Grant grant) {
+        AcquireCall call = acquires.find(grant.number());
+        if (ended != null || call == null) {
+            return;
+        }
+        if (isLeaseLive(loop.nanoTime())) {
+            acquires.granted(call, grant);
+        } else {
+            keeper.lost(this, LossReason.LEASE_RAN_OUT, "");
+        }
+    }
+
+    /** The cluster has ended a wait. This may overtake the answer that it was queued. */
+    private void waitRefused(Response.WaitRefused refused) {
+        AcquireCall call = acquires.find(refused.number());
+        if (call != null) {
+            acquires.refused(call, refused.why());
+        }
+    }
+
+    /** See {@link SessionHolds#recalled}. The recall may have overtaken its grant. */
+    private void recalled(Response.Recall recall, long sinceNanos) {
+        AcquireCall call = acquires.find(recall.number());
+        if (call == null) {
+            holds.recalled(recall, sinceNanos);
+        } else {
+            call.whenHeld(() -> holds.recalled(recall, sinceNanos));
+        }
+    }
+
+    @Override
+    public void holdEnded(Hold hold, LossReason reason) {
+        holds.lapse(hold, reason);
+        if (reason == LossReason.FORCED) {
+            holds.graceEnded(hold);
+        }
+    }
+
+    /** Whether an owner in this client holds the lock, or may get it. */
+    public boolean isUsing(LockName name) {
+        return holds.include(name)
+                || waitingCalls().stream().anyMatch(call -> call.lock().names().contains(name));
+    }
+
+    /** A hold was lost. */
+    void holdLost(Hold hold) {
+        keeper.holdLost(hold);
+        acquires.holdEnded(hold);
+    }
+
+    /** The cluster ended a hold that its owner did not release. */
+    void holdEnded(long number, LossReason reason) {
+        Hold hold = holds.remove(number);
+        if (hold != null) {
+            holds.lose(hold, reason);
+        } else if (ended == null) {
+            acquires.gone(number, reason);
+        }
+    }
+
+    /**
+     * Ends the session: its holds are lost and its waiting calls fail. Acquires that were never
+     * sent are left for the next session.
+     */
+    Leftovers end(LossReason reason, String why, Supplier<? extends RuntimeException> failure) {
+        explanation = why;
+        ended = reason;
+        Opened current = opened;
+        if (current != null) {
+            current.lease.expire();
+        }
+        // Otherwise a delayed retry would be sent on whatever connection there is then.
+        sender.detached();
+        cache().evictAll();
+        // First, so that an upgrade fails with the loss of its read hold.
+        holds.loseAll(reason);
+        List<NumberedRequest> open = sender.unanswered();
+        open.addAll(sender.takeUnsentUrgent());
+        List<AcquireCall> unsent = acquires.end(failure);
+        open.forEach(request -> fail(request, reason, why, failure));
+
+        return new Leftovers(
+                unsent,
+                open.stream()
+                        .filter(ReleaseCall.class::isInstance)
+                        .map(ReleaseCall.class::cast)
+                        .toList(),
+                sender.lastNumber());
+    }
+
+    private void fail(
+            NumberedRequest request,
+            LossReason reason,
+            String why,
+            Supplier<? extends RuntimeException> failure) {
+        if (request instanceof AcquireCall call) {
+            call.fail(failure);
+        } else if (request instanceof ExtendCall extend) {
+            extend.lost(reason);
+        } else if (request instanceof CommandCall command) {
+            if (opened == null && reason == LossReason.SESSION_EXPIRED) {
+                // The cluster has refused to open it.
+                command.promise().fail(failure);
+            } else {
+                command.lost(reason, why);
+            }
+        }
+    }
+
+    /** For logs. */
+    @Override
+    public String toString() {
+        return id().map(SessionId::toString).orElse("(not open yet)");
+    }
+}

@@ -1,0 +1,106 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+import java.util.concurrent.TimeUnit;
+
+/** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
+final class KeepAlives {
+    /**
+     * With fewer, a late keep-alive would make the session suspect, which it is after a third of
+     * its TTL.
+     */
+    private static final int KEEP_ALIVES_PER_TTL = 4;
+
+    private static final long LONGEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * While calls wait for locks. The next keep-alive detects a leader that has vanished, and the
+     * first one to the next leader returns the grants whose pushes were lost.
+     */
+    private static final int KEEP_ALIVES_PER_TTL_IN_QUEUE = 6;
+
+    private static final long LONGEST_PERIOD_IN_QUEUE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final ClientSession.Keeper keeper;
+    private final LongWaits longWaits;
+    private Loop.Timer timer = Loop.Timer.NONE;
+    private long dueNanos;
+    private long periodNanos;
+    private long periodInQueueNanos;
+
+    KeepAlives(Loop loop, LeaderLink link, ClientSession.Keeper keeper, LongWaits longWaits) {
+        this.loop = loop;
+        this.link = link;
+        this.keeper = keeper;
+        this.longWaits = longWaits;
+    }
+
+    void start(ClientSession session, long ttlNanos) {
+        periodNanos = Math.min(ttlNanos / KEEP_ALIVES_PER_TTL, LONGEST_PERIOD_NANOS);
+        periodInQueueNanos =
+                Math.min(ttlNanos / KEEP_ALIVES_PER_TTL_IN_QUEUE, LONGEST_PERIOD_IN_QUEUE_NANOS);
+        schedule(session);
+    }
+
+    void stop() {
+        timer.cancel();
+    }
+
+    /** A call has begun to wait for a lock: the next keep-alive may be due sooner. */
+    void queued(ClientSession session) {
+        if (dueNanos - loop.nanoTime() > periodInQueueNanos) {
+            schedule(session);
+        }
+    }
+
+    /** Returns the time between two keep-alives while no call waits for a lock. */
+    long periodNanos() {
+        return periodNanos;
+    }
+
+    long periodInQueueNanos() {
+        return periodInQueueNanos;
+    }
+
+    private void schedule(ClientSession session) {
+        long delayNanos = session.isInQueue() ? periodInQueueNanos : periodNanos;
+        timer.cancel();
+        dueNanos = loop.nanoTime() + delayNanos;
+        timer =
+                loop.schedule(
+                        () -> {
+                            schedule(session);
+                            send(session);
+                        },
+                        delayNanos);
+    }
+
+    /** Sends a keep-alive now, if the session is attached to a connection. */
+    void send(ClientSession session) {
+        SessionId id = session.id().orElse(null);
+        if (id != null && session.isAttached()) {
+            link.send(
+                    new Request.KeepAlive(id, session.nextPending()),
+                    (response, sent) -> answered(session, id, response, sent));
+        }
+    }
+
+    private void answered(ClientSession session, SessionId id, Response response, long sentNanos) {
+        if (response instanceof Response.KeptAlive kept) {
+            session.keptAlive(kept, sentNanos);
+            longWaits.check(id, session.waitingCalls());
+        } else if (response instanceof Response.Refused refused
+                && refused.code() == ErrorCode.SESSION_EXPIRED) {
+            keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
+        }
+    }
+}

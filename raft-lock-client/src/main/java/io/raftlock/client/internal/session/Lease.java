@@ -1,0 +1,81 @@
+package io.raftlock.client.internal.session;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * How long a session lives for certain, by this process's clock. Any thread may query it. The first
+ * one that finds the lease expired makes that final, so that no thread sees it live again.
+ */
+final class Lease {
+    private static final long EXPIRED = Long.MIN_VALUE;
+
+    /** The clocks of client and leader may drift apart by one part in this many. */
+    private static final int DRIFT_DIVISOR = 100;
+
+    private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int SUSPECT_DIVISOR = 3;
+
+    private final long lengthNanos;
+    private final long suspectAfterNanos;
+    private final AtomicLong end;
+
+    /**
+     * @param ttlNanos how long the cluster keeps the session after a sign of life
+     * @param sentNanos when the frame that opened the session was sent
+     */
+    Lease(long ttlNanos, long sentNanos) {
+        lengthNanos = ttlNanos - ttlNanos / DRIFT_DIVISOR - MARGIN_NANOS;
+        suspectAfterNanos = ttlNanos / SUSPECT_DIVISOR;
+        end = new AtomicLong(notExpired(sentNanos + lengthNanos));
+    }
+
+    boolean isLive(long nowNanos) {
+        for (long current = end.get(); current != EXPIRED; current = end.get()) {
+            if (nowNanos - current < 0) {
+                return true;
+            }
+            if (end.compareAndSet(current, EXPIRED)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Extends the lease, unless it has expired.
+     *
+     * @param sentNanos when the frame that the cluster has confirmed was sent
+     */
+    void confirm(long nowNanos, long sentNanos) {
+        if (!isLive(nowNanos)) {
+            return;
+        }
+        long wanted = notExpired(sentNanos + lengthNanos);
+        long current = end.get();
+        while (current != EXPIRED && wanted - current > 0 && !end.compareAndSet(current, wanted)) {
+            current = end.get();
+        }
+    }
+
+    void expire() {
+        end.set(EXPIRED);
+    }
+
+    /** Returns 0 if the lease has expired. */
+    long leftNanos(long nowNanos) {
+        long current = end.get();
+        return current == EXPIRED ? 0 : Math.max(0, current - nowNanos);
+    }
+
+    /**
+     * Returns the time until the session is suspect unless it is confirmed; 0 if it is suspect now.
+     */
+    long suspectInNanos(long nowNanos) {
+        return Math.max(0, leftNanos(nowNanos) - (lengthNanos - suspectAfterNanos));
+    }
+
+    private static long notExpired(long nanos) {
+        return nanos == EXPIRED ? nanos + 1 : nanos;
+    }
+}

@@ -1,0 +1,98 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.link.LeaderLink;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Watches the lease of a session: reports when it turns suspect, recovers or runs out, and leaves a
+ * node that does not confirm it. Owned by the loop.
+ */
+final class LeaseWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final ConnectionWatch connection;
+    private final KeepAlives keepAlives;
+    private final Consumer<ClientSession> whenOver;
+    private Loop.Timer timer = Loop.Timer.NONE;
+    private boolean suspect;
+
+    /** When the last confirmation arrived, whenever its request was sent. */
+    private long confirmedNanos;
+
+    /**
+     * @param whenOver handles the end of the lease
+     */
+    LeaseWatch(
+            Loop loop,
+            LeaderLink link,
+            ConnectionWatch connection,
+            KeepAlives keepAlives,
+            Consumer<ClientSession> whenOver) {
+        this.loop = loop;
+        this.link = link;
+        this.connection = connection;
+        this.keepAlives = keepAlives;
+        this.whenOver = whenOver;
+    }
+
+    void start(ClientSession session) {
+        suspect = false;
+        confirmedNanos = loop.nanoTime();
+        check(session);
+    }
+
+    void stop() {
+        timer.cancel();
+        suspect = false;
+    }
+
+    /** Checks the lease, and again at the time at which it would turn suspect or expire. */
+    private void check(ClientSession session) {
+        long nanos = loop.nanoTime();
+        if (!session.isLeaseLive(nanos)) {
+            whenOver.accept(session);
+            return;
+        }
+        long untilNext = session.suspectInNanos(nanos);
+        if (untilNext == 0) {
+            suspect(session, nanos);
+            untilNext = Math.min(session.leaseLeftNanos(nanos), keepAlives.periodInQueueNanos());
+        }
+        timer.cancel();
+        timer = loop.schedule(() -> check(session), untilNext);
+    }
+
+    private void suspect(ClientSession session, long nanos) {
+        if (!suspect) {
+            suspect = true;
+            LOG.warn("session {} is suspect: no node confirms it", session);
+            connection.suspect(Duration.ofNanos(session.leaseLeftNanos(nanos)));
+        }
+        // A node that confirms late is better than none: leaving it would lose the answers that are
+        // on the way, and the next one has to be found first.
+        if (nanos - confirmedNanos > 2 * keepAlives.periodNanos()) {
+            link.abandon("did not confirm the session");
+        }
+    }
+
+    /** A node has confirmed the session, maybe too late. */
+    void confirmed(ClientSession session) {
+        long nanos = loop.nanoTime();
+        confirmedNanos = nanos;
+        if (!session.isLeaseLive(nanos)) {
+            whenOver.accept(session);
+        } else if (suspect && session.suspectInNanos(nanos) > 0) {
+            suspect = false;
+            connection.recovered();
+            check(session);
+        }
+    }
+}

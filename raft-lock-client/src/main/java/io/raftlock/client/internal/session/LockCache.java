@@ -1,0 +1,191 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.hold.CachedLock;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.SpareTokens;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.request.RenewCall;
+import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The locks that stay with a session between their uses. Owned by the loop; any thread may {@link
+ * #take}.
+ *
+ * <p>Whatever else happens to such a lock begins with its eviction. That releases it if nobody uses
+ * it, and otherwise makes the use an ordinary hold of the session.
+ */
+public final class LockCache implements CachedLock.Owner {
+    /** Beyond it, the lock that was granted first is evicted. */
+    public static final int MAX_LOCKS = 10_000;
+
+    private final Loop loop;
+    private final ClientSession session;
+    private final SessionHolds holds;
+    private final RequestSender sender;
+    private final Map<LockName, CachedLock> byName = new ConcurrentHashMap<>();
+
+    /** By the numbers of their acquires, the oldest grant first. */
+    private final Map<Long, CachedLock> byNumber = new LinkedHashMap<>();
+
+    /** Calls that wait for the next tokens of their locks. */
+    private final Set<AcquireCall> waiting = new LinkedHashSet<>();
+
+    LockCache(Loop loop, ClientSession session, SessionHolds holds, RequestSender sender) {
+        this.loop = loop;
+        this.session = session;
+        this.holds = holds;
+        this.sender = sender;
+    }
+
+    /** Adds a lock that the cluster has granted, and returns the hold for the call. */
+    Hold add(AcquireCall call, Hold granted, Response.Grant grant) {
+        evict(granted.name());
+        CachedLock lock =
+                new CachedLock(this, granted, new SpareTokens(grant), loop, call.metrics());
+        Hold use = lock.firstUse(call.spec());
+        byNumber.put(granted.number(), lock);
+        byName.put(granted.name(), lock);
+        if (grant.spareTokens() <= 0) {
+            evict(granted.number());
+        } else if (byNumber.size() > MAX_LOCKS) {
+            evict(byNumber.keySet().iterator().next());
+        }
+        return use;
+    }
+
+    /**
+     * Returns a hold for the call, or null. A session that is suspect gives none: like a grant of
+     * the cluster, a hold begins with most of the lease ahead. Any thread.
+     */
+    public @Nullable Hold take(AcquireCall call) {
+        CachedLock lock = byName.get(call.name());
+        if (lock == null) {
+            return null;
+        }
+        long now = loop.nanoTime();
+        return session.suspectInNanos(now) > 0 ? lock.take(call.spec(), now) : null;
+    }
+
+    /** Settles the call or lets it wait here; false if it has to go to the cluster. */
+    public boolean serve(AcquireCall call) {
+        if (byNumber.isEmpty()) {
+            return false;
+        }
+        CachedLock lock = byName.get(call.name());
+        if (lock != null && call.spec().isCacheable() && serve(call, lock)) {
+            return true;
+        }
+        // Owners of this client queue in the cluster too, which keeps the order and finds
+        // deadlocks.
+        call.lock().names().forEach(this::evict);
+        return false;
+    }
+
+    private boolean serve(AcquireCall call, CachedLock lock) {
+        Hold hold = take(call);
+        if (hold != null) {
+            if (!call.complete(Optional.of(hold))) {
+                session.release(ReleaseCall.unawaited(hold));
+            }
+            return true;
+        }
+        if (session.isAttached() && lock.lacksOnlyTokens(call.spec(), loop.nanoTime())) {
+            call.join(session);
+            waiting.add(call);
+            return true;
+        }
+        if (!call.mayQueue() && lock.use() != null) {
+            call.complete(Optional.empty());
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public void renew(CachedLock lock) {
+        if (byNumber.containsKey(lock.granted().number())) {
+            RenewCall call = new RenewCall(lock.granted());
+            call.join(session);
+            sender.submitUrgent(call);
+        }
+    }
+
+    /** Handles the answer to a renewal. Without new tokens, the lock goes back. */
+    void renewed(Hold granted, Response answer) {
+        CachedLock lock = byNumber.get(granted.number());
+        if (lock != null
+                && answer instanceof Response.Granted range
+                && lock.renewed(range.grant())) {
+            resume(granted.name());
+        } else {
+            evict(granted.number());
+        }
+    }
+
+    private void resume(LockName name) {
+        List<AcquireCall> calls =
+                waiting.stream().filter(call -> call.name().equals(name)).toList();
+        calls.forEach(waiting::remove);
+        for (AcquireCall call : calls) {
+            if (!serve(call)) {
+                session.acquire(call);
+            }
+        }
+    }
+
+    private void evict(LockName name) {
+        CachedLock lock = byName.get(name);
+        if (lock != null) {
+            evict(lock.granted().number());
+        }
+    }
+
+    @Override
+    public void evict(long number) {
+        CachedLock lock = byNumber.remove(number);
+        if (lock == null) {
+            return;
+        }
+        byName.remove(lock.granted().name());
+        Hold use = lock.evict();
+        if (use == null) {
+            session.release(ReleaseCall.unawaited(lock.granted()));
+        } else {
+            holds.add(use);
+        }
+        resume(lock.granted().name());
+    }
+
+    public void evictAll() {
+        List.copyOf(byNumber.keySet()).forEach(this::evict);
+    }
+
+    /** Returns the holds of those that use cached locks now. */
+    List<Hold> uses() {
+        return byNumber.values().stream().map(CachedLock::use).filter(Objects::nonNull).toList();
+    }
+
+    List<AcquireCall> waiting() {
+        return List.copyOf(waiting);
+    }
+
+    /** The call no longer waits, if it did. */
+    void giveUp(AcquireCall call) {
+        waiting.remove(call);
+    }
+}

@@ -1,0 +1,331 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.CancelCall;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/** The acquires of a session, until each holds its lock or has ended. Owned by the loop. */
+final class SessionAcquires {
+    /**
+     * An acquire may be refused as ALREADY_HELD while the owner's previous one is being cancelled
+     * or released, and even shortly after the answer to that.
+     */
+    private static final int MAX_RESUBMISSIONS = 10;
+
+    private final ClientSession session;
+    private final Loop loop;
+    private final RequestSender sender;
+    private final SessionHolds holds;
+    private final Callbacks callbacks;
+    private final AcquireQueue queue = new AcquireQueue();
+    private final Upgrades upgrades = new Upgrades();
+
+    /** Acquires to be sent again under a new number, after a pause. */
+    private final Set<AcquireCall> delayed = new LinkedHashSet<>();
+
+    SessionAcquires(
+            ClientSession session,
+            Loop loop,
+            RequestSender sender,
+            SessionHolds holds,
+            Callbacks callbacks) {
+        this.session = session;
+        this.loop = loop;
+        this.sender = sender;
+        this.holds = holds;
+        this.callbacks = callbacks;
+    }
+
+    void submit(AcquireCall call) {
+        call.join(session);
+        upgrades.submitted(call);
+        if (failIfReadHoldEnded(call)) {
+            return;
+        }
+        for (Hold lapsed : holds.lapsed().blocking(call)) {
+            // The last user of a cached lock may be another owner, which is given time to stop.
+            if (lapsed.cached() == null) {
+                release(lapsed);
+            }
+        }
+        sender.submit(call);
+    }
+
+    /**
+     * Its owner asks again, so it has stopped working under this hold. The cluster would refuse the
+     * acquire, or take it for an upgrade.
+     */
+    private void release(Hold lapsed) {
+        session.release(ReleaseCall.unawaited(lapsed));
+    }
+
+    /** A hold was lost or released: the acquire that upgrades it fails. */
+    void holdEnded(Hold hold) {
+        AcquireCall upgrade = upgrades.ended(hold);
+        if (upgrade != null
+                && !upgrade.promise().isSettled()
+                && session.ended() != LossReason.CLIENT_CLOSED
+                && failIfReadHoldEnded(upgrade)) {
+            session.giveUp(upgrade);
+        }
+    }
+
+    /** Returns whether the call is an upgrade whose read hold has ended, and fails it if so. */
+    private static boolean failIfReadHoldEnded(AcquireCall call) {
+        Hold read = call.readHold();
+        if (read == null || read.isHeld()) {
+            return false;
+        }
+        LossReason reason = lossReasonOf(read);
+        call.fail(() -> read.lostException(reason));
+        return true;
+    }
+
+    private static LossReason lossReasonOf(Hold ended) {
+        return Objects.requireNonNullElse(ended.lossReason(), LossReason.NO_LONGER_HELD);
+    }
+
+    /** The caller has given up: whatever its acquire gets must be released. */
+    void giveUp(AcquireCall call) {
+        if (!call.wasSent()) {
+            sender.withdraw(call);
+            delayed.remove(call);
+            holds.cache().giveUp(call);
+        } else {
+            CancelCall cancel = call.startCancel();
+            if (cancel != null) {
+                cancel.join(session);
+                sender.submitUrgent(cancel);
+            }
+        }
+    }
+
+    /** Whether a call waits for a lock. */
+    boolean isInQueue() {
+        return !queue.isEmpty();
+    }
+
+    /** Returns the acquires that the next keep-alive asks about. */
+    List<Long> nextPending() {
+        List<Long> numbers = new ArrayList<>(queue.nextPending());
+        numbers.addAll(
+                holds.lapsed().numbers(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE - numbers.size()));
+        return numbers;
+    }
+
+    /** Returns the calls that wait, for a lock or for the cluster. */
+    List<AcquireCall> waiting() {
+        List<AcquireCall> waiting = sender.acquires();
+        waiting.addAll(queue.calls());
+        waiting.addAll(delayed);
+        waiting.addAll(holds.cache().waiting());
+        return waiting;
+    }
+
+    /** The lock is taken, and the acquire waits in its queue. */
+    void queued(AcquireCall call, Response.Queued answer) {
+        call.stage(AcquireCall.Stage.QUEUED);
+        queue.add(call);
+        sender.settle(call);
+        IntConsumer onProgress = call.options().onProgress;
+        if (onProgress != null) {
+            callbacks.run(() -> onProgress.accept(answer.position()));
+        }
+        call.queued();
+    }
+
+    /**
+     * Handles a grant. It may arrive as an answer, as a push and with a keep-alive, each more than
+     * once.
+     */
+    void granted(AcquireCall call, Response.Grant grant) {
+        call.stage(AcquireCall.Stage.HELD);
+        forget(call);
+        if (failIfReadHoldEnded(call)) {
+            giveUp(call);
+            return;
+        }
+        Hold granted = holds.create(call, grant);
+        LossReason reason = granted.lossReason();
+        if (reason != null) {
+            lost(call, reason);
+            giveUp(call);
+            return;
+        }
+        Hold hold = holds.add(call, granted, grant);
+        call.held();
+        if (call.complete(Optional.of(hold))) {
+            upgrades.granted(call, hold);
+            // A use of a cached lock has no maxHold, and may be over already while its lock stays.
+            if (hold.cached() == null) {
+                hold.startTimer();
+            }
+        } else {
+            // The caller gave up first; its cancel frees the lock.
+            Hold unused = holds.remove(call.number());
+            giveUp(call);
+        }
+    }
+
+    void refused(AcquireCall call, Response.Refused refused) {
+        ErrorCode code = refused.code();
+        if (code == ErrorCode.ALREADY_HELD) {
+            holds.lapsed().blocking(call).forEach(this::release);
+        }
+        if (isCausedByLeftover(call, code)) {
+            resubmit(call);
+            return;
+        }
+        ended(call);
+        Hold read = call.readHold();
+        if (code == ErrorCode.NOT_HOLDER && read != null) {
+            session.holdEnded(read.number(), lossReasonOf(read));
+        }
+        if (failIfReadHoldEnded(call)) {
+            return;
+        }
+        if (code == ErrorCode.NOT_AVAILABLE || (code == ErrorCode.NOT_HOLDER && call.isTakeUp())) {
+            call.complete(Optional.empty());
+        } else {
+            call.fail(() -> Errors.refusal(call.lock(), refused));
+        }
+    }
+
+    /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
+    private boolean isCausedByLeftover(AcquireCall call, ErrorCode code) {
+        if (code == ErrorCode.ALREADY_HELD) {
+            return !holds.isHeldAlready(call) && (isOwnerLeaving(call) || mayResubmit(call));
+        }
+        if (code == ErrorCode.NOT_HOLDER && call.isTakeUp()) {
+            return sender.cancelling()
+                    .anyMatch(other -> other.isTakeUp() && other.name().equals(call.name()));
+        }
+        if (code == ErrorCode.NOT_HOLDER) {
+            // The cluster took it for the upgrade of a read hold that had ended here before.
+            return call.readHold() == null && mayResubmit(call);
+        }
+        return code == ErrorCode.UPGRADE_NOT_ALLOWED && isOwnerLeaving(call);
+    }
+
+    /** Whether a cancel or a release by the same owner, of one of the same locks, is under way. */
+    private boolean isOwnerLeaving(AcquireCall call) {
+        return sender.cancelling()
+                        .anyMatch(other -> call.overlaps(other.owner(), other.lock().names()))
+                || sender.releasing().anyMatch(hold -> call.overlaps(hold.owner(), hold.names()));
+    }
+
+    private static boolean mayResubmit(AcquireCall call) {
+        return call.countResubmission() < MAX_RESUBMISSIONS;
+    }
+
+    /**
+     * Sends the acquire again after a pause, under a new number: the cancel or release of the
+     * owner's previous one has to arrive first.
+     */
+    private void resubmit(AcquireCall call) {
+        ended(call);
+        if (call.promise().isSettled()) {
+            return;
+        }
+        call.stage(AcquireCall.Stage.REQUESTED);
+        call.join(session);
+        delayed.add(call);
+        Loop.Timer unused =
+                loop.schedule(
+                        () -> {
+                            if (delayed.remove(call)) {
+                                sender.submit(call);
+                            }
+                        },
+                        sender.retryPauseNanos(call));
+    }
+
+    /** The hold ended before its caller learnt of it. */
+    private static void lost(AcquireCall call, LossReason reason) {
+        if (call.isTry()) {
+            call.complete(Optional.empty());
+        } else {
+            call.fail(() -> Errors.lockLost(call.name().value(), reason));
+        }
+    }
+
+    /** The acquire neither waits nor holds, and never will. */
+    void ended(AcquireCall call) {
+        call.stage(AcquireCall.Stage.ENDED);
+        forget(call);
+    }
+
+    private void forget(AcquireCall call) {
+        queue.remove(call);
+        sender.settle(call);
+    }
+
+    /** Returns the acquire with this number if it waits, or null. */
+    @Nullable AcquireCall find(long number) {
+        AcquireCall call = queue.find(number);
+        return call == null && sender.find(number) instanceof AcquireCall asked ? asked : call;
+    }
+
+    /** The acquire with this number was in the queue, and neither waits nor holds any more. */
+    void gone(long number, LossReason reason) {
+        AcquireCall call = queue.find(number);
+        if (call != null) {
+            ended(call);
+            lost(call, reason);
+        }
+    }
+
+    /** A keep-alive reports that a wait has ended, and the push that said why was lost. */
+    void vanished(long number) {
+        AcquireCall call = queue.find(number);
+        if (call == null) {
+            return;
+        }
+        // A lease may have been granted and have run out, and one call must not be granted twice.
+        boolean wasRefused = call.lock().maxHoldMillis() == 0;
+        if (call.lock().mode().kind() == LockMode.Kind.LATCH) {
+            // Asking again would wait for a new latch of the same name.
+            ended(call);
+            call.fail(() -> Errors.latchEnded(call.name()));
+        } else if (wasRefused && mayResubmit(call)) {
+            // The cluster repeats its refusal, if that still applies.
+            resubmit(call);
+        } else {
+            gone(number, LossReason.NO_LONGER_HELD);
+        }
+    }
+
+    /**
+     * The session has ended: all that wait in a queue fail.
+     *
+     * @return the acquires that were never sent
+     */
+    List<AcquireCall> end(Supplier<? extends RuntimeException> failure) {
+        queue.calls().forEach(call -> call.fail(failure));
+        List<AcquireCall> unsent = sender.takeUnsentAcquires();
+        unsent.addAll(delayed);
+        delayed.clear();
+        return unsent;
+    }
+}

@@ -1,0 +1,161 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.link.ResponseText;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.CancelCall;
+import io.raftlock.client.internal.request.CommandCall;
+import io.raftlock.client.internal.request.ExtendCall;
+import io.raftlock.client.internal.request.NumberedRequest;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.request.RenewCall;
+import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Response;
+
+/** Settles the numbered requests of a session by their answers. Owned by the loop. */
+final class SessionAnswers {
+    private final ClientSession session;
+    private final RequestSender sender;
+    private final SessionHolds holds;
+    private final SessionAcquires acquires;
+    private final ClientSession.Keeper keeper;
+
+    SessionAnswers(
+            ClientSession session,
+            RequestSender sender,
+            SessionHolds holds,
+            SessionAcquires acquires,
+            ClientSession.Keeper keeper) {
+        this.session = session;
+        this.sender = sender;
+        this.holds = holds;
+        this.acquires = acquires;
+        this.keeper = keeper;
+    }
+
+    void answered(NumberedRequest request, Response response, long sentNanos) {
+        if (session.ended() != null || !request.wasSentBy(sentNanos)) {
+            return;
+        }
+        if (response instanceof Response.Refused refused) {
+            refused(request, refused);
+        } else if (confirms(response)) {
+            session.confirm(sentNanos);
+            completed(request, response, sentNanos);
+        } else {
+            sender.retry(request);
+        }
+    }
+
+    private static boolean confirms(Response response) {
+        return response instanceof Response.Granted
+                || response instanceof Response.Queued
+                || response instanceof Response.Released
+                || response instanceof Response.Done
+                || response instanceof Response.Counted
+                || response instanceof Response.Cancelled;
+    }
+
+    private void completed(NumberedRequest request, Response response, long sentNanos) {
+        if (session.ended() != null || request.isAnswered()) {
+            return;
+        }
+        if (request instanceof AcquireCall call) {
+            acquireAnswered(call, response, sentNanos);
+        } else if (request instanceof CancelCall cancel) {
+            acquires.ended(cancel.acquire());
+            sender.settle(cancel);
+        } else if (request instanceof ReleaseCall release) {
+            sender.settle(release);
+            release.promise().complete(release.hold());
+        } else if (request instanceof CommandCall command) {
+            sender.settle(command);
+            command.promise().complete(response);
+        } else if (request instanceof RenewCall renew) {
+            sender.settle(renew);
+            holds.cache().renewed(renew.granted(), response);
+        } else if (request instanceof ExtendCall extend
+                && response instanceof Response.Granted granted) {
+            sender.settle(extend);
+            extended(extend, granted, sentNanos);
+        }
+    }
+
+    private void extended(ExtendCall extend, Response.Granted granted, long sentNanos) {
+        holds.sampleClock(extend, granted, sentNanos);
+        Hold hold = extend.hold();
+        if (holds.extend(extend, granted)) {
+            extend.promise().complete(hold);
+            return;
+        }
+        LossReason lost = hold.lossReason();
+        extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);
+        if (lost != null) {
+            // The old end came before this answer, but the cluster has the new one.
+            session.release(ReleaseCall.unawaited(hold));
+        }
+    }
+
+    private void acquireAnswered(AcquireCall call, Response response, long sentNanos) {
+        if (response instanceof Response.Granted granted) {
+            holds.sampleClock(call, granted, sentNanos);
+            acquires.granted(call, granted.grant());
+        } else if (response instanceof Response.Queued queued) {
+            acquires.queued(call, queued);
+            keeper.queued(session);
+        }
+    }
+
+    private void refused(NumberedRequest request, Response.Refused refused) {
+        ErrorCode code = refused.code();
+        if (request.isAnswered()) {
+            return;
+        }
+        if (code == ErrorCode.BUSY || code == ErrorCode.TOO_MANY_REQUESTS) {
+            sender.retryBusy(request, ResponseText.of(refused));
+        } else if (code == ErrorCode.SESSION_EXPIRED) {
+            keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
+        } else if (request instanceof AcquireCall call) {
+            acquires.refused(call, refused);
+        } else if (request instanceof CancelCall cancel) {
+            acquires.ended(cancel.acquire());
+            sender.settle(cancel);
+        } else if (request instanceof ReleaseCall release) {
+            sender.settle(release);
+            releaseRefused(release, refused);
+        } else if (request instanceof ExtendCall extend) {
+            sender.settle(extend);
+            extendRefused(extend, refused);
+        } else if (request instanceof CommandCall command) {
+            sender.settle(command);
+            command.promise().complete(refused);
+        } else if (request instanceof RenewCall renew) {
+            sender.settle(renew);
+            holds.cache().renewed(renew.granted(), refused);
+        }
+    }
+
+    private void releaseRefused(ReleaseCall release, Response.Refused refused) {
+        if (refused.code() == ErrorCode.NOT_HOLDER) {
+            release.lost(LossReason.NO_LONGER_HELD);
+        } else {
+            release.promise().fail(() -> Errors.refusal(release.hold().name(), refused));
+        }
+        if (release.isDetach()) {
+            // The cluster may still have the hold, which this client has given up.
+            session.release(ReleaseCall.unawaited(release.hold()));
+        }
+    }
+
+    private void extendRefused(ExtendCall extend, Response.Refused refused) {
+        if (refused.code() == ErrorCode.NOT_HOLDER) {
+            session.holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
+            extend.lost(LossReason.NO_LONGER_HELD);
+        } else {
+            extend.refused(refused);
+        }
+    }
+}

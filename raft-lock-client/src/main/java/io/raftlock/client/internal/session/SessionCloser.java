@@ -1,0 +1,119 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Closes sessions that this client has given up: tells the cluster until it acknowledges, so that
+ * nobody has to wait for them to expire. Owned by the loop.
+ */
+final class SessionCloser {
+    /** Sessions that wait to be closed. Any more are left to expire. */
+    private static final int MAX_WAITING = 16;
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final Backoff backoff;
+
+    private final Set<ClientSession> waiting = new LinkedHashSet<>();
+
+    /**
+     * Releases that were under way when the client was closed: the end of the session does their
+     * work.
+     */
+    private final List<ReleaseCall> releases = new ArrayList<>();
+
+    private @Nullable Runnable whenDone;
+
+    SessionCloser(Loop loop, LeaderLink link, RandomGenerator random) {
+        this.loop = loop;
+        this.link = link;
+
+        this.backoff = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, 2, random);
+    }
+
+    /** Closes the session now, or as soon as there is a connection. */
+    void close(ClientSession session) {
+        if (session.id().isEmpty() || waiting.size() == MAX_WAITING) {
+            return;
+        }
+        waiting.add(session);
+        if (link.isUp()) {
+            send(session);
+        } else {
+            link.connect();
+        }
+    }
+
+    /** The client is closed: completes the releases and runs the task once no session is left. */
+    void finish(List<ReleaseCall> unanswered, Runnable afterwards) {
+        releases.addAll(unanswered);
+        whenDone = afterwards;
+        checkDone();
+    }
+
+    /** Gives up: releases that were not acknowledged stay unknown. */
+    void abandon() {
+        for (ReleaseCall release : releases) {
+            release.promise().fail(() -> Errors.releaseUnconfirmed(release.hold().name()));
+        }
+    }
+
+    private void checkDone() {
+        if (whenDone != null && waiting.isEmpty()) {
+            releases.forEach(release -> release.promise().complete(release.hold()));
+            releases.clear();
+            whenDone.run();
+        }
+    }
+
+    void linkUp() {
+        waiting.forEach(this::send);
+    }
+
+    private void send(ClientSession session) {
+        session.id()
+                .ifPresent(
+                        id ->
+                                link.send(
+                                        new Request.CloseSession(id, session.secret()),
+                                        (response, sent) -> answered(session, response)));
+    }
+
+    private void answered(ClientSession session, Response response) {
+        if (response instanceof Response.SessionClosed
+                || (response instanceof Response.Refused refused
+                        && refused.code() != ErrorCode.BUSY)) {
+            backoff.reset();
+            waiting.remove(session);
+            checkDone();
+            return;
+        }
+        Loop.Timer unused =
+                loop.schedule(
+                        () -> {
+                            if (waiting.contains(session) && link.isUp()) {
+                                send(session);
+                            }
+                        },
+                        backoff.nextNanos());
+    }
+}

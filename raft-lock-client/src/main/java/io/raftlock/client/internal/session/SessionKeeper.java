@@ -1,0 +1,373 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.SessionState;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.client.internal.bridge.Errors;
+import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.client.internal.link.ResponseText;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.CommandCall;
+import io.raftlock.client.internal.request.DescribeCalls;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps one session open while calls need one: opens it, attaches each new connection to it, sends
+ * keep-alives, and gives it up when its lease runs out. Owned by the loop; any thread may read the
+ * state.
+ */
+public final class SessionKeeper
+        implements LeaderLink.Owner, ClientSession.Keeper, SessionOpener.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
+
+    private final ClientContext context;
+    private final Loop loop;
+    private final Owner owner;
+    private final LeaderLink link;
+    private final SessionEvents events;
+    private final ConnectionWatch connection;
+    private final SessionOpener opener;
+    private final SessionCloser closer;
+    private final DescribeCalls describeCalls;
+    private final KeepAlives keepAlives;
+    private final LeaseWatch leaseWatch;
+    private volatile @Nullable ClientSession session;
+    private volatile boolean closed;
+    private volatile boolean hasLostSession;
+
+    /** The highest request number of all earlier sessions. */
+    private long usedNumbers;
+
+    /** What routes acquires, and needs to know whether the cluster serves them. */
+    public interface Owner {
+        /** The client needs a leader and has none. May be called again and again. */
+        void unserved();
+
+        /** A leader serves the client, or the client needs none. */
+        void served();
+
+        /** An owner has lost a hold, and may not know. */
+        void holdLost(Hold hold);
+
+        /** The session was lost before this acquire was sent, so it can continue in the next. */
+        void resubmit(AcquireCall call);
+
+        /** Whether a session is needed, although no call waits, to notice the end of an outage. */
+        boolean needsSession();
+    }
+
+    public SessionKeeper(ClientContext context, Owner owner) {
+        ClientSettings settings = context.settings();
+        Platform platform = context.platform();
+        long silenceNanos = silenceNanos(settings.sessionTtl());
+        Request.Hello hello =
+                new Request.Hello(
+                        ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, settings.login());
+        this.context = context;
+        this.owner = owner;
+        loop = context.loop();
+        events = new SessionEvents(context.callbacks());
+        connection =
+                new ConnectionWatch(
+                        loop,
+                        events,
+                        context.metrics(),
+                        silenceNanos,
+                        context.endpoints()::failures);
+        link =
+                new LeaderLink(
+                        loop,
+                        platform.transport(),
+                        context.endpoints(),
+                        platform.random(),
+                        new LeaderLink.Settings(hello, silenceNanos),
+                        this);
+        opener = new SessionOpener(context, link, this);
+        closer = new SessionCloser(loop, link, platform.random());
+        describeCalls = new DescribeCalls(loop, link);
+        keepAlives =
+                new KeepAlives(
+                        loop,
+                        link,
+                        this,
+                        new LongWaits(loop, settings.longWaitThreshold(), describeCalls));
+        leaseWatch =
+                new LeaseWatch(
+                        loop,
+                        link,
+                        connection,
+                        keepAlives,
+                        current -> lost(current, LossReason.LEASE_RAN_OUT));
+    }
+
+    /** Returns after how much silence a node counts as dead. */
+    private static long silenceNanos(Duration ttl) {
+        long shortest = TimeUnit.MILLISECONDS.toNanos(500);
+        long longest = TimeUnit.SECONDS.toNanos(2);
+        return Math.max(shortest, Math.min(longest, ttl.toNanos() / 6));
+    }
+
+    /** Any thread. */
+    public SessionEvents events() {
+        return events;
+    }
+
+    /** Any thread. */
+    public @Nullable ClientSession session() {
+        return session;
+    }
+
+    /** Any thread. */
+    public SessionState state() {
+        ClientSession current = session;
+        if (closed) {
+            return SessionState.CLOSED;
+        }
+        if (current == null) {
+            return hasLostSession ? SessionState.LOST : SessionState.NONE;
+        }
+        if (current.id().isEmpty()) {
+            return SessionState.OPENING;
+        }
+        long nanos = loop.nanoTime();
+        if (!current.isLeaseLive(nanos)) {
+            return SessionState.LOST;
+        }
+        return current.suspectInNanos(nanos) == 0 ? SessionState.SUSPECT : SessionState.ACTIVE;
+    }
+
+    /** Also while the client waits for its holders: their work may end with a command. */
+    public void command(CommandCall call) {
+        if (closed) {
+            call.promise().fail(Errors::closed);
+        } else {
+            liveSession().command(call);
+        }
+    }
+
+    /** Asks about a lock, which needs no session. */
+    public void describe(DescribeCalls.DescribeCall<?> call) {
+        if (closed) {
+            call.promise().fail(Errors::closed);
+        } else {
+            if (!link.isUp()) {
+                connection.interrupted();
+            }
+            describeCalls.start(call);
+        }
+    }
+
+    public void giveUp(DescribeCalls.DescribeCall<?> call) {
+        describeCalls.giveUp(call);
+    }
+
+    /** Returns the session for a new call, which need not be open yet, and starts to connect. */
+    public ClientSession liveSession() {
+        ClientSession current = session;
+        if (current != null && current.id().isPresent() && !current.isLeaseLive(loop.nanoTime())) {
+            lost(current, LossReason.LEASE_RAN_OUT);
+            current = session;
+        }
+        ClientSession live = current == null ? newSession() : current;
+        link.connect();
+        return live;
+    }
+
+    private ClientSession newSession() {
+
+        ClientSession created = new ClientSession(context, link, usedNumbers, this);
+        session = created;
+        owner.unserved();
+        connection.interrupted();
+        if (link.isUp()) {
+            opener.start(created);
+        }
+        return created;
+    }
+
+    @Override
+    public void linkUp() {
+        closer.linkUp();
+        describeCalls.linkUp();
+        ClientSession current = session;
+        if (current != null) {
+            opener.start(current);
+        } else {
+            owner.served();
+            connection.askForLeader(describeCalls::start);
+        }
+    }
+
+    @Override
+    public void linkDown() {
+        connection.interrupted();
+        ClientSession current = session;
+        if (current != null) {
+            current.detached();
+            owner.unserved();
+        }
+    }
+
+    /**
+     * Fails all calls that wait for a first answer. A session that is open stays: if its user was
+     * withdrawn, it has ended, and if the node is behind, another one confirms it.
+     */
+    @Override
+    public void denied(Response.Refused refused) {
+        describeCalls.refused(refused);
+        ClientSession current = session;
+        if (current != null && current.id().isEmpty()) {
+            refused(current, refused);
+        }
+    }
+
+    @Override
+    public void opened(ClientSession current, long ttlNanos) {
+        keepAlives.start(current, ttlNanos);
+        leaseWatch.start(current);
+        attached(current);
+    }
+
+    @Override
+    public void attached(ClientSession current) {
+        owner.served();
+        if (!current.isLeaseLive(loop.nanoTime())) {
+            lost(current, LossReason.LEASE_RAN_OUT);
+            return;
+        }
+        link.confirmLeader();
+        connection.served();
+        current.attached();
+        keepAlives.send(current);
+    }
+
+    /** Fails all waiting calls. */
+    @Override
+    public void refused(ClientSession current, Response.Refused refused) {
+        LOG.debug("the cluster refused to open a session: {}", ResponseText.of(refused));
+        session = null;
+        owner.served();
+        connection.served();
+        current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.sessionRefused(refused))
+                .unsent()
+                .forEach(call -> call.fail(() -> Errors.sessionRefused(refused)));
+    }
+
+    @Override
+    public void expired(ClientSession current, Response.Refused refused) {
+        owner.served();
+        connection.served();
+        lost(current, LossReason.SESSION_EXPIRED, refused.message());
+    }
+
+    @Override
+    public void holdLost(Hold hold) {
+        owner.holdLost(hold);
+    }
+
+    @Override
+    public void queued(ClientSession current) {
+        keepAlives.queued(current);
+    }
+
+    @Override
+    public void confirmed(ClientSession current) {
+        leaseWatch.confirmed(current);
+    }
+
+    private void lost(ClientSession current, LossReason reason) {
+        lost(current, reason, "");
+    }
+
+    @Override
+    public void lost(ClientSession current, LossReason reason, String explanation) {
+        if (current != session) {
+            return;
+        }
+        LOG.warn("session {} is lost: {}", current, Errors.of(reason, explanation));
+        hasLostSession = true;
+        session = null;
+        stopTimers();
+        ClientSession.Leftovers leftovers =
+                current.end(reason, explanation, () -> Errors.sessionExpired(reason, explanation));
+        usedNumbers = leftovers.lastNumber();
+        leftovers.releases().forEach(release -> release.lost(reason));
+        events.lost(reason);
+        if (reason == LossReason.LEASE_RAN_OUT) {
+            closer.close(current);
+        }
+
+        leftovers.unsent().forEach(owner::resubmit);
+        if (session == null && owner.needsSession()) {
+            ClientSession unused = newSession();
+        } else if (session == null && link.isUp()) {
+            owner.served();
+            connection.askForLeader(describeCalls::start);
+        }
+    }
+
+    private void stopTimers() {
+        keepAlives.stop();
+        leaseWatch.stop();
+    }
+
+    @Override
+    public void pushed(Response response) {
+        ClientSession current = session;
+        if (current == null) {
+            return;
+        }
+        current.pushed(response);
+        if (response instanceof Response.Recall recall && recall.graceMillis() > 0) {
+            // The push may have been long on its way: the answer tells what is left.
+            keepAlives.send(current);
+        }
+    }
+
+    /**
+     * Ends the session for good.
+     *
+     * @param afterwards runs once the cluster has acknowledged that, if it does
+     */
+    public void close(Runnable afterwards) {
+        closed = true;
+
+        connection.close();
+        describeCalls.end();
+
+        owner.served();
+        ClientSession current = session;
+        session = null;
+        stopTimers();
+        List<ReleaseCall> releases = List.of();
+        if (current != null) {
+            ClientSession.Leftovers leftovers =
+                    current.end(LossReason.CLIENT_CLOSED, "", Errors::closed);
+            leftovers.unsent().forEach(call -> call.fail(Errors::closed));
+            releases = leftovers.releases();
+            closer.close(current);
+        }
+        closer.finish(releases, afterwards);
+    }
+
+    /** Gives up closing, and closes the connection. */
+    public void shutDown() {
+        closer.abandon();
+        link.close();
+    }
+}

@@ -1,0 +1,128 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.client.internal.link.ResponseText;
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens a session on the connected node, or attaches the connection to it, and tries again until a
+ * leader has answered. Owned by the loop.
+ */
+final class SessionOpener {
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Loop loop;
+    private final LeaderLink link;
+    private final long ttlMillis;
+    private final ClientMetadata metadata;
+    private final Owner owner;
+    private final Backoff retryPauses;
+
+    /** Handles what leaders answer. */
+    interface Owner {
+        /** The session is open and attached to the connection. */
+        void opened(ClientSession session, long ttlNanos);
+
+        /** The connection is attached to the session, which was open before. */
+        void attached(ClientSession session);
+
+        /** The cluster will not open a session for this client. */
+        void refused(ClientSession session, Response.Refused refused);
+
+        /** The session has ended, as the cluster reports. */
+        void expired(ClientSession session, Response.Refused refused);
+    }
+
+    SessionOpener(ClientContext context, LeaderLink link, Owner owner) {
+        Platform platform = context.platform();
+        this.loop = context.loop();
+        this.link = link;
+        this.ttlMillis = context.settings().sessionTtl().toMillis();
+        this.metadata =
+                new ClientMetadata(
+                        context.settings().clientName(), platform.host(), platform.pid());
+        this.owner = owner;
+        retryPauses = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
+    }
+
+    /** Starts with the connected node; only while there is one. */
+    void start(ClientSession session) {
+        session.id().ifPresentOrElse(id -> attach(session, id), () -> open(session));
+    }
+
+    private void open(ClientSession session) {
+        link.send(
+                new Request.OpenSession(session.secret(), ttlMillis, metadata),
+                (response, sent) -> openAnswered(session, response, sent));
+    }
+
+    private void openAnswered(ClientSession session, Response response, long sentNanos) {
+        if (session.ended() != null) {
+            return;
+        }
+        if (response instanceof Response.SessionOpened opened) {
+            long ttlNanos = TimeUnit.MILLISECONDS.toNanos(opened.ttlMillis());
+            retryPauses.reset();
+            session.opened(opened.session(), ttlNanos, sentNanos);
+            owner.opened(session, ttlNanos);
+        } else if (response instanceof Response.Refused refused
+                && refused.code() != ErrorCode.BUSY) {
+            owner.refused(session, refused);
+        } else {
+            retryLater(session, response);
+        }
+    }
+
+    private void attach(ClientSession session, SessionId id) {
+        link.send(
+                new Request.Attach(id, session.secret()),
+                (response, sent) -> attachAnswered(session, response));
+    }
+
+    private void attachAnswered(ClientSession session, Response response) {
+        if (session.ended() != null) {
+            return;
+        }
+        if (response instanceof Response.Attached) {
+            retryPauses.reset();
+            owner.attached(session);
+        } else if (response instanceof Response.Refused refused
+                && (refused.code() == ErrorCode.SESSION_EXPIRED
+                        || refused.code() == ErrorCode.DENIED)) {
+            owner.expired(session, refused);
+        } else {
+            retryLater(session, response);
+        }
+    }
+
+    private void retryLater(ClientSession session, Response response) {
+        if (response instanceof Response.Refused refused) {
+            link.refused(ResponseText.of(refused));
+        } else {
+            // A leader that has lost its majority and does not know it yet answers like this.
+            link.abandon("could not attach to the session");
+        }
+        if (!link.isUp()) {
+            return;
+        }
+        Loop.Timer unused =
+                loop.schedule(
+                        () -> {
+                            if (session.ended() == null && link.isUp() && !session.isAttached()) {
+                                start(session);
+                            }
+                        },
+                        retryPauses.nextNanos());
+    }
+}

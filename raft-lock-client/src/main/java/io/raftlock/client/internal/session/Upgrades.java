@@ -1,0 +1,57 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Links the read holds of a session to the acquires that upgrade them, which must fail if the read
+ * hold ends first. Owned by the loop.
+ */
+final class Upgrades {
+    /** The read holds of named owners. Threads know their own. */
+    private final Map<Reader, Hold> namedReaders = new HashMap<>();
+
+    /** The latest upgrade of each read hold, until that hold ends. */
+    private final Map<Hold, AcquireCall> upgrades = new HashMap<>();
+
+    private record Reader(LockName name, long owner) {}
+
+    void granted(AcquireCall call, Hold hold) {
+        if (hold.mode().equals(LockMode.READ) && call.options().owner != 0) {
+            namedReaders.put(new Reader(hold.name(), hold.owner()), hold);
+        }
+    }
+
+    /** Notes the call if it is an upgrade. */
+    void submitted(AcquireCall call) {
+        if (!call.lock().mode().equals(LockMode.WRITE)) {
+            return;
+        }
+        Hold named = namedReaders.get(new Reader(call.name(), call.owner()));
+        if (named != null && named.isHeld()) {
+            call.upgrade(named);
+        }
+        Hold read = call.readHold();
+        if (read != null && read.isHeld()) {
+            // The cluster refuses a second upgrade while the first one waits.
+            upgrades.merge(
+                    read, call, (first, second) -> first.promise().isSettled() ? second : first);
+        }
+    }
+
+    /** Forgets a hold that has ended, and returns the call that upgrades it, or null. */
+    @Nullable AcquireCall ended(Hold hold) {
+        if (!hold.mode().equals(LockMode.READ)) {
+            return null;
+        }
+        namedReaders.remove(new Reader(hold.name(), hold.owner()), hold);
+        return upgrades.remove(hold);
+    }
+}

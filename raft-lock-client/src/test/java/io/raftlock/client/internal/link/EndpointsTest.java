@@ -1,0 +1,118 @@
+package io.raftlock.client.internal.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Which nodes a client tries, and in which order. */
+class EndpointsTest {
+    private static final Address A = node("a");
+    private static final Address B = node("b");
+    private static final Address C = node("c");
+    private static final Address D = node("d");
+    private static final Address E = node("e");
+
+    private final Endpoints endpoints = new Endpoints(List.of(A, B, C), new Random(1));
+
+    private static Address node(String host) {
+        return new Address(host, 7401);
+    }
+
+    private List<Address> next(int count) {
+        return Stream.generate(endpoints::next).limit(count).toList();
+    }
+
+    private void fail(Address... nodes) {
+        Arrays.stream(nodes).forEach(node -> endpoints.failed(node, "refused", 0));
+    }
+
+    @Test
+    void allNodesTakeTurns() {
+        assertThat(next(3)).containsExactlyInAnyOrder(A, B, C);
+        assertThat(next(3)).containsExactlyInAnyOrder(A, B, C);
+    }
+
+    @Test
+    void theMembersReplaceWhatWasLearntBefore() {
+        endpoints.learn(E);
+        endpoints.learnMembers(List.of(A, D), A);
+        assertThat(next(40)).contains(A, B, C, D).doesNotContain(E);
+        endpoints.learnMembers(List.of(A, E), A);
+        assertThat(next(40)).contains(A, B, C, E).doesNotContain(D);
+    }
+
+    @Test
+    void configuredNodesThatAreNoMembersAreTriedLessOften() {
+        endpoints.learnMembers(List.of(C, D, E), D);
+        assertThat(next(21)).containsOnly(C, D, E);
+        assertThat(next(5)).containsExactlyInAnyOrder(A, B, C, D, E);
+    }
+
+    @Test
+    void membersWithAddressesUnlikeThoseThatTheClientUsesAreTriedLessOften() {
+        endpoints.learnMembers(List.of(D, E), A);
+        assertThat(next(21)).containsOnly(A, B, C);
+        assertThat(next(5)).containsExactlyInAnyOrder(A, B, C, D, E);
+    }
+
+    @Test
+    void aNodeThatFailsTwiceIsTriedLessOftenUntilItAnswers() {
+        fail(A);
+        assertThat(next(3)).contains(A);
+        fail(A);
+        assertThat(next(6)).doesNotContain(A);
+        assertThat(next(3)).contains(A);
+        endpoints.succeeded(A);
+        assertThat(next(3)).contains(A);
+    }
+
+    @Test
+    void whileAllNodesFailEachGetsItsTurn() {
+        for (int round = 0; round < 5; round++) {
+            List<Address> tried = next(3);
+            assertThat(tried).containsExactlyInAnyOrder(A, B, C);
+            fail(tried.toArray(Address[]::new));
+        }
+    }
+
+    @Test
+    void aListWithoutAddressesChangesNothing() {
+        endpoints.learnMembers(List.of(A, D), A);
+        endpoints.learnMembers(List.of(), A);
+        assertThat(next(40)).contains(D);
+    }
+
+    @Test
+    void atMostSixteenNodesAreLearnt() {
+        List<Address> many = IntStream.range(0, 100).mapToObj(n -> node("n" + n)).toList();
+        endpoints.learnMembers(many, A);
+        many.subList(50, 100).forEach(endpoints::learn);
+        assertThat(next(200).stream().distinct()).hasSize(3 + 16).contains(many.get(99));
+    }
+
+    @Test
+    void failuresNameWhatWasLearntApart() {
+        fail(A);
+        assertThat(endpoints.failures()).isEqualTo("a:7401 (refused), b:7401, c:7401");
+        endpoints.learnMembers(List.of(A, D, E), A);
+        fail(D);
+        assertThat(endpoints.failures())
+                .isEqualTo(
+                        "a:7401 (refused), b:7401, c:7401, and learnt from the cluster d:7401 (refused), e:7401");
+    }
+
+    @Test
+    void whatANodeNamesMayBeAnything() {
+        List<String> bad = new ArrayList<>(List.of("", ":", "a", "a:0", "a:70000", "a b:1"));
+        bad.addAll(List.of("a\n:1", "\u0000:1", "a:1\n", "\u0085x:1", "::1:1", "[]:1"));
+        assertThat(bad).allSatisfy(text -> assertThat(Address.parseNamed(text)).isEmpty());
+        assertThat(Address.parseNamed("[::1]:7401")).contains(new Address("::1", 7401));
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftlock.client.internal.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+
+import io.netty.channel.EventLoop;
+import io.raftlock.client.CaughtLog;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.List;
+
+class IoThreadsTest {
+    @RegisterExtension final CaughtLog log = new CaughtLog(IoThreads.class, Level.WARN);
+
+    @Test
+    void clientsShareThreadsUntilTheLastHasLeft() throws InterruptedException {
+        IoThreads threads = new IoThreads(1);
+        EventLoop first = threads.join();
+        assertThat(threads.join()).isSameAs(first);
+        threads.leave();
+        assertThat(first.isShuttingDown()).isFalse();
+        threads.leave();
+        first.terminationFuture().sync();
+        EventLoop next = threads.join();
+        assertThat(next.isShuttingDown()).isFalse();
+        threads.leave();
+    }
+
+    @Test
+    void moreProcessorsHaveMoreThreadsUpToABound() {
+        assertThat(List.of(1, 2, 4, 64)).extracting(IoThreads::count).containsExactly(1, 1, 2, 4);
+    }
+
+    @Test
+    void aClientThatIsClosedEndsTheThreadOnceAndForItselfAlone() {
+        IoThreads threads = new IoThreads(1);
+        NettyLoop one = new NettyLoop(threads);
+        NettyLoop other = new NettyLoop(threads);
+        one.shutDown();
+        one.shutDown();
+        assertThat(other.thread().isShuttingDown()).isFalse();
+        other.shutDown();
+        assertThat(other.thread().isShuttingDown()).isTrue();
+    }
+
+    @Test
+    void manyOpenClientsAreWarnedOfOnce() {
+        IoThreads threads = new IoThreads(1);
+        for (int client = 0; client < 100; client++) {
+            threads.join();
+            threads.leave();
+        }
+        assertThat(log.events()).as("one after the other").isEmpty();
+        for (int client = 0; client < 30; client++) {
+            threads.join();
+        }
+        for (int client = 0; client < 30; client++) {
+            threads.leave();
+        }
+        assertThat(log.events())
+                .singleElement()
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .asString()
+                .startsWith("11 clients")
+                .contains("share it");
+    }
+}
