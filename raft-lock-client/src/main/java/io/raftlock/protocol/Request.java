@@ -61,6 +61,40 @@ public sealed interface Request {
     record Acquire(
             SessionId session, long number, long answeredUpTo, boolean queue, LockRequest lock)
             implements Numbered {
+        /** Acquires a mutex. The first release had these components, with their accessors. */
+        public Acquire(
+                SessionId session,
+                long number,
+                long answeredUpTo,
+                LockName name,
+                long owner,
+                boolean queue,
+                long maxHoldMillis,
+                String metadata) {
+            this(
+                    session,
+                    number,
+                    answeredUpTo,
+                    queue,
+                    new LockRequest(name, owner, maxHoldMillis, metadata));
+        }
+
+        public LockName name() {
+            return lock.name();
+        }
+
+        public long owner() {
+            return lock.owner();
+        }
+
+        public long maxHoldMillis() {
+            return lock.maxHoldMillis();
+        }
+
+        public String metadata() {
+            return lock.metadata();
+        }
+
         @Override
         public Operation operation() {
             return Operation.ACQUIRE;
