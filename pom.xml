@@ -26,6 +26,7 @@
     <module>process-harness</module>
     <module>engine-queues</module>
     <module>raft-lock-server</module>
+    <module>client-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>chaos-tests</module>
