@@ -23,42 +23,51 @@ public final class Sabotage {
      * Bugs that the simulation does not have, most of them because it has no disks and no
      * connections.
      */
-    private static final Map<String, SourceChange> OWN =
+    private static final Map<String, List<SourceChange>> OWN =
             Map.of(
                     "NO_SYNC",
-                    new SourceChange(
-                            "raft/storage/RocksLog",
-                            List.of(
-                                    "new WriteOptions().setSync(true)",
-                                    "new WriteOptions().setSync(false)")),
+                    List.of(
+                            new SourceChange(
+                                    "raft/storage/RocksLog",
+                                    List.of(
+                                            "new WriteOptions().setSync(true)",
+                                            "new WriteOptions().setSync(false)"))),
                     "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
-                    new SourceChange(
-                            "lock/StoredCommands",
-                            List.of("setPermits(at, name, resize.permits(), false);", "")),
+                    List.of(
+                            new SourceChange(
+                                    "lock/StoredCommands",
+                                    List.of("setPermits(at, name, resize.permits(), false);", ""))),
                     "WIPED_NODES_VOTE_AGAIN",
-                    new SourceChange(
-                            "raft/membership/Joining",
-                            List.of(
-                                    // The cluster takes the empty disk for the old one.
-                                    "State.EMPTY, Enrollment.randomId()",
-                                    "State.EMPTY, new java.util.UUID(1, 1).toString()",
-                                    // The node does not wait for a leader before it votes.
-                                    "? new Configuration()",
-                                    "? new Configuration(now.members().stream().map(Peers::of).toList())")),
+                    List.of(
+                            new SourceChange(
+                                    "raft/membership/Joining",
+                                    List.of(
+                                            // The cluster takes the empty disk for the old one.
+                                            "State.EMPTY, Enrollment.randomId()",
+                                            "State.EMPTY, new java.util.UUID(1, 1).toString()",
+                                            // The node does not wait for a leader before it votes.
+                                            "? new Configuration()",
+                                            "? new Configuration(now.members().stream().map(Peers::of).toList())"))),
                     "READS_ARE_OF_LOCAL_STATE",
-                    new SourceChange(
-                            "net/RequestRouter",
-                            List.of(
-                                    "if (leads(from, callId)) {\n                    routeToSession",
-                                    "if (frame.request() instanceof Request.Attach"
-                                            + " || frame.request() instanceof Request.KeepAlive"
-                                            + " || leads(from, callId)) { routeToSession",
-                                    "if (sessions.isOpen(session, line)) {",
-                                    "if (true) {",
-                                    "keepAlives.ask(\n                    request.session(),\n                    reply(\n",
-                                    "(reply(",
-                                    "answers.keptAlive(from, frame, request)));",
-                                    "answers.keptAlive(from, frame, request))).alive();")));
+                    List.of(
+                            new SourceChange(
+                                    "net/RequestRouter",
+                                    List.of(
+                                            "case ATTACH ->\n                    onLeader(",
+                                            "case ATTACH -> anywhere(",
+                                            "case KEEP_ALIVE ->\n                    onLeader(",
+                                            "case KEEP_ALIVE -> anywhere(",
+                                            "    private void onLeader(",
+                                            "void anywhere(Object from, long callId, Runnable handler) { handler.run(); } private void onLeader(")),
+                            new SourceChange(
+                                    "net/SessionCalls",
+                                    List.of(
+                                            "if (sessions.isOpen(session, line)) {",
+                                            "if (true) {",
+                                            "keepAlives.ask(\n                    request.session(),\n                    reply(\n",
+                                            "(reply(",
+                                            "answers.keptAlive(from, frame, request)));",
+                                            "answers.keptAlive(from, frame, request))).alive();"))));
 
     /**
      * Bugs of the client. Several of its classes keep a take within the lease, and all have to
@@ -151,8 +160,8 @@ private boolean admits(AcquireCall call) {
         if (ofClients != null) {
             return ofClients;
         }
-        SourceChange own = OWN.get(name);
-        return List.of(own == null ? Mutation.valueOf(name).change() : own);
+        List<SourceChange> own = OWN.get(name);
+        return own == null ? List.of(Mutation.valueOf(name).change()) : own;
     }
 
     /** Returns where a run keeps the classes with its bug. */

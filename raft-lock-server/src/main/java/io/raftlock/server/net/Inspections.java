@@ -11,9 +11,8 @@ import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
 
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.ToLongFunction;
 
 /** Answers questions about locks and sessions, on the leader. For use by any thread. */
 final class Inspections {
@@ -21,7 +20,6 @@ final class Inspections {
 
     private final ReplicatedLog log;
     private final NodeClock clock;
-    private final ConnectedSessions sessions;
     private final Permissions permissions;
     private final Administration administration;
     private final Answers answers;
@@ -31,14 +29,12 @@ final class Inspections {
     Inspections(
             ReplicatedLog log,
             NodeClock clock,
-            ConnectedSessions sessions,
             Permissions permissions,
             Administration administration,
             Answers answers,
             AcquireTimes times) {
         this.log = log;
         this.clock = clock;
-        this.sessions = sessions;
         this.permissions = permissions;
         this.administration = administration;
         this.answers = answers;
@@ -50,83 +46,76 @@ final class Inspections {
     }
 
     /** Asks a majority first: a deposed leader that does not know it would name a past holder. */
-    void handle(ClientConnection from, RequestFrame frame) {
+    void handle(ClientConnection from, RequestFrame frame, Function<View, Response> question) {
         log.confirmLeadership(
                 confirmed -> {
                     if (confirmed) {
-                        answer(from, frame);
+                        Response response = answer(from, frame.request(), question);
+                        from.send(answers.fromState(frame, state -> response));
                     } else {
                         from.send(frame.callId(), answers.notLeader());
                     }
                 });
     }
 
-    private void answer(ClientConnection from, RequestFrame frame) {
-        Response response = response(from, frame.request());
-        from.send(answers.fromState(frame, state -> response));
-    }
-
-    private Response response(ClientConnection from, Request request) {
+    private Response answer(
+            ClientConnection from, Request request, Function<View, Response> question) {
         Caller caller = from.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
             Response.Refused objection = administration.objectionTo(inspection.secret());
             return objection == null
-                    ? response(from, Permissions.BY_SECRET, request)
+                    ? question.apply(new View(from, Permissions.BY_SECRET, request))
                     : permissions.denied(caller, objection.message());
         }
         User user = permissions.user(caller);
         return user == null
                 ? permissions.denied(caller, caller.objection())
-                : response(from, user, request);
+                : question.apply(new View(from, user, request));
     }
 
-    private Response response(ClientConnection from, User user, Request request) {
-        Caller caller = from.caller();
-        long clockMillis = clock.clusterMillis();
-        // Older commands, and programs that use DescribeLock, would take it for the start of a
-        // hold.
-        boolean showsWaits =
-                from.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
-        ToLongFunction<Claim> waitingSince =
-                wait -> showsWaits ? times.waitingSinceMillis(wait, clockMillis) : 0;
-        BiFunction<LockDescription, LockName, Response> details =
-                (lock, name) -> lock.details(name, clockMillis, waitingSince);
-        if (request instanceof Request.Describe describe) {
-            return describe(caller, user, describe.name(), LockDescription::holder);
-        }
-        if (request instanceof Request.DescribeLock describe) {
-            return describe(caller, user, describe.name(), details);
-        }
-        if (request instanceof Request.InspectLock inspect) {
-            return describe(caller, user, inspect.name(), details);
-        }
-        Listing listing = new Listing(log, user, clockMillis, waitingSince, listReadNanos);
-        if (request instanceof Request.ListLocks list) {
-            return listing.locks(list);
-        }
-        if (request instanceof Request.ListSessions list) {
-            return listing.sessions(list, sessions::silentMillis);
-        }
-        if (request instanceof Request.ListLocksOfSession list) {
-            return listing.locksOfSession(list.session());
-        }
-        if (request instanceof Request.ListStored list) {
-            return listing.stored(list);
-        }
-        if (request instanceof Request.DescribeWaits waits) {
-            return listing.waits(waits);
-        }
-        return new Response.Users(List.of(Answers.user(user)));
-    }
+    /** The state as one user may see it now. */
+    final class View {
+        private final Caller caller;
+        private final User user;
+        private final long clockMillis = clock.clusterMillis();
+        private final boolean showsWaits;
 
-    private Response describe(
-            Caller caller,
-            User user,
-            LockName lock,
-            BiFunction<LockDescription, LockName, Response> description) {
-        return user.may(Right.Action.INSPECT, lock.value())
-                ? log.read(state -> description.apply(new LockDescription(state), lock))
-                : permissions.denied(
-                        caller, RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
+        private View(ClientConnection from, User user, Request request) {
+            caller = from.caller();
+            this.user = user;
+            // Older commands, and programs that use DescribeLock, would take the start of a wait
+            // for that of a hold.
+            showsWaits =
+                    from.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
+        }
+
+        Response user() {
+            return new Response.Users(List.of(Answers.user(user)));
+        }
+
+        Response holder(LockName lock) {
+            return describe(lock, description -> description.holder(lock));
+        }
+
+        Response details(LockName lock) {
+            return describe(
+                    lock,
+                    description -> description.details(lock, clockMillis, this::waitingSince));
+        }
+
+        Listing listing() {
+            return new Listing(log, user, clockMillis, this::waitingSince, listReadNanos);
+        }
+
+        private long waitingSince(Claim wait) {
+            return showsWaits ? times.waitingSinceMillis(wait, clockMillis) : 0;
+        }
+
+        private Response describe(LockName lock, Function<LockDescription, Response> description) {
+            return user.may(Right.Action.INSPECT, lock.value())
+                    ? log.read(state -> description.apply(new LockDescription(state)))
+                    : permissions.denied(
+                            caller, RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
+        }
     }
 }

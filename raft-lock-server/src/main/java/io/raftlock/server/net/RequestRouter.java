@@ -1,19 +1,15 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Outcome;
-import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.server.log.Verdict;
-import io.raftlock.server.session.KeepAliveReply;
 import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -21,26 +17,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
-/**
- * Handles each request. Requests come on the event loops, verdicts on the apply thread, answers to
- * keep-alives on the tick thread.
- */
+/** Hands each request to its handler. For use by any thread. */
 public final class RequestRouter {
     private final NodeFacts facts;
     private final Administration administration;
     private final ReplicatedLog log;
-    private final NodeClock clock;
     private final ConnectedSessions sessions;
-    private final KeepAlives keepAlives;
     private final Answers answers;
     private final CommonFormat format;
     private final Permissions permissions;
-    private final AdministrativeRequests administrative;
+    private final SessionCalls calls;
+    private final AdministrativeRequests operators;
     private final ClientQuotas quotas = new ClientQuotas();
-    private final MemoryGuard memory;
     private final LockRequests locks;
     private final Inspections inspections;
 
@@ -56,23 +47,30 @@ public final class RequestRouter {
             KeepAlives keepAlives,
             Answers answers,
             MemoryGuard memory) {
-        this.memory = memory;
         this.facts = facts;
         this.administration = administration;
         this.log = log;
-        this.clock = clock;
         this.sessions = sessions;
-        this.keepAlives = keepAlives;
         this.answers = answers;
         format = new CommonFormat(log, clock);
         permissions = new Permissions(log);
-        administrative =
+        calls =
+                new SessionCalls(
+                        facts,
+                        log,
+                        clock,
+                        sessions,
+                        keepAlives,
+                        answers,
+                        permissions,
+                        quotas,
+                        memory);
+        operators =
                 new AdministrativeRequests(
                         administration, permissions, log, format, quotas, answers);
         locks = new LockRequests(log, format, permissions, quotas, memory, sessions, answers);
         inspections =
-                new Inspections(
-                        log, clock, sessions, permissions, administration, answers, locks.times());
+                new Inspections(log, clock, permissions, administration, answers, locks.times());
     }
 
     Inspections inspections() {
@@ -142,10 +140,12 @@ public final class RequestRouter {
         List.copyOf(connections).forEach(connection -> connection.leaderLost(leader));
     }
 
+    /** Has a row for each kind of request, which says who may send it and what handles it. */
     void route(ClientConnection from, RequestFrame frame) {
         long callId = frame.callId();
         Request request = frame.request();
         switch (request.kind()) {
+            // Any node answers anybody.
             case HELLO ->
                     from.send(
                             callId,
@@ -155,23 +155,29 @@ public final class RequestRouter {
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER ->
                     administration.handle(request, response -> from.send(callId, response));
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
-            case CHANGE_MEMBERSHIP,
-                    READ_BACKUP,
-                    CHANGE_USER,
-                    LIST_USERS,
-                    FORCE_RELEASE,
-                    FORCE_RELEASE_OF_SESSION,
-                    FORCE_DELETE,
-                    END_SESSION,
-                    TRANSFER_LEADERSHIP,
-                    SET_QUOTA,
-                    LIST_QUOTAS ->
-                    administrative.handle(from, callId, (Request.Administrative) request);
-            case OPEN_SESSION, ATTACH, CLOSE_SESSION, KEEP_ALIVE, IN_USE -> {
-                if (leads(from, callId)) {
-                    routeToSession(from, frame);
-                }
-            }
+
+            // The leader serves sessions.
+            case OPEN_SESSION ->
+                    onLeader(
+                            from,
+                            callId,
+                            () -> calls.openSession(from, callId, (Request.OpenSession) request));
+            case ATTACH ->
+                    onLeader(
+                            from,
+                            callId,
+                            () -> calls.attach(from, callId, (Request.Attach) request));
+            case CLOSE_SESSION ->
+                    onLeader(
+                            from,
+                            callId,
+                            () -> calls.closeSession(from, callId, (Request.CloseSession) request));
+            case KEEP_ALIVE ->
+                    onLeader(
+                            from,
+                            callId,
+                            () -> calls.keepAlive(from, frame, (Request.KeepAlive) request));
+            case IN_USE -> inUse(from, callId, (Request.InUse) request);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     CANCEL_ACQUIRE,
@@ -184,25 +190,112 @@ public final class RequestRouter {
                     COUNT_DOWN,
                     COUNT_DOWN_WITH_LIFETIME,
                     DELETE,
-                    RENEW_TOKENS -> {
-                Request.Numbered numbered = (Request.Numbered) request;
-                if (leads(from, callId) && isAllowed(from, callId, numbered.session())) {
-                    locks.handle(from, callId, numbered);
-                }
+                    RENEW_TOKENS ->
+                    numbered(from, callId, (Request.Numbered) request);
+
+            // The leader shows what the caller may inspect.
+            case DESCRIBE ->
+                    inspect(from, frame, view -> view.holder(((Request.Describe) request).name()));
+            case DESCRIBE_LOCK ->
+                    inspect(
+                            from,
+                            frame,
+                            view -> view.details(((Request.DescribeLock) request).name()));
+            case INSPECT_LOCK ->
+                    inspect(
+                            from,
+                            frame,
+                            view -> view.details(((Request.InspectLock) request).name()));
+            case DESCRIBE_CALLER -> inspect(from, frame, Inspections.View::user);
+            case LIST_LOCKS -> list(from, frame, all -> all.locks((Request.ListLocks) request));
+            case LIST_STORED -> list(from, frame, all -> all.stored((Request.ListStored) request));
+            case DESCRIBE_WAITS ->
+                    list(from, frame, all -> all.waits((Request.DescribeWaits) request));
+            case LIST_SESSIONS ->
+                    list(
+                            from,
+                            frame,
+                            all ->
+                                    all.sessions(
+                                            (Request.ListSessions) request,
+                                            sessions::silentMillis));
+            case LIST_LOCKS_OF_SESSION ->
+                    list(
+                            from,
+                            frame,
+                            all ->
+                                    all.locksOfSession(
+                                            ((Request.ListLocksOfSession) request).session()));
+
+            // For administrators.
+            case CHANGE_USER -> {
+                UserChange change = ((Request.ChangeUser) request).change();
+                operators.administer(
+                        from,
+                        frame,
+                        call -> call.propose(new Command.ChangeUser(change), AuditText.of(change)));
             }
-            case DESCRIBE,
-                    DESCRIBE_LOCK,
-                    INSPECT_LOCK,
-                    LIST_LOCKS,
-                    LIST_SESSIONS,
-                    LIST_STORED,
-                    LIST_LOCKS_OF_SESSION,
-                    DESCRIBE_WAITS,
-                    DESCRIBE_CALLER -> {
-                if (leads(from, callId)) {
-                    inspections.handle(from, frame);
-                }
+            case SET_QUOTA -> {
+                Quota quota = ((Request.SetQuota) request).quota();
+                operators.administer(
+                        from,
+                        frame,
+                        call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
             }
+            case LIST_USERS ->
+                    operators.administer(
+                            from, frame, call -> call.listUsers((Request.ListUsers) request));
+            case LIST_QUOTAS ->
+                    operators.administer(
+                            from, frame, call -> call.listQuotas((Request.ListQuotas) request));
+            case END_SESSION ->
+                    operators.administer(
+                            from, frame, call -> call.endSession((Request.EndSession) request));
+            case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
+                    operators.administer(from, frame, call -> call.pass(request));
+
+            // The right to free the names is enough.
+            case FORCE_RELEASE ->
+                    operators.forceRelease(
+                            from,
+                            frame,
+                            (Request.ForceRelease) request,
+                            AdministrativeRequests.ANY_SESSION);
+            case FORCE_RELEASE_OF_SESSION -> {
+                Request.ForceReleaseOfSession force = (Request.ForceReleaseOfSession) request;
+                operators.forceRelease(from, frame, force.release(), force.session());
+            }
+            case FORCE_DELETE -> operators.forceDelete(from, frame, (Request.ForceDelete) request);
+        }
+    }
+
+    private void numbered(ClientConnection from, long callId, Request.Numbered request) {
+        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+            locks.handle(from, callId, request);
+        }
+    }
+
+    private void inUse(ClientConnection from, long callId, Request.InUse request) {
+        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+            locks.inUse(request);
+            from.send(callId, new Response.Done());
+        }
+    }
+
+    private void inspect(
+            ClientConnection from,
+            RequestFrame frame,
+            Function<Inspections.View, Response> answer) {
+        onLeader(from, frame.callId(), () -> inspections.handle(from, frame, answer));
+    }
+
+    private void list(ClientConnection from, RequestFrame frame, Function<Listing, Response> page) {
+        inspect(from, frame, view -> page.apply(view.listing()));
+    }
+
+    private void onLeader(ClientConnection from, long callId, Runnable handler) {
+        if (leads(from, callId)) {
+            handler.run();
         }
     }
 
@@ -213,174 +306,5 @@ public final class RequestRouter {
             from.send(callId, answers.notLeader());
         }
         return isLeading;
-    }
-
-    // -- sessions
-
-    private void routeToSession(ClientConnection from, RequestFrame frame) {
-        long callId = frame.callId();
-        Request request = frame.request();
-        if (request instanceof Request.KeepAlive keepAlive) {
-            keepAlive(from, frame, keepAlive);
-        } else if (request instanceof Request.OpenSession open) {
-            openSession(from, callId, open);
-        } else if (request instanceof Request.Attach attach) {
-            attach(from, callId, attach);
-        } else if (request instanceof Request.CloseSession close) {
-            closeSession(from, callId, close);
-        } else {
-            inUse(from, callId, (Request.InUse) request);
-        }
-    }
-
-    private void inUse(ClientConnection from, long callId, Request.InUse request) {
-        if (isAllowed(from, callId, request.session())) {
-            locks.inUse(request);
-            from.send(callId, new Response.Done());
-        }
-    }
-
-    private void openSession(ClientConnection from, long callId, Request.OpenSession request) {
-        Optional<String> objection = facts.objectionToTtl(request.ttlMillis());
-        if (objection.isPresent()) {
-            from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, objection.get()));
-            return;
-        }
-        long graceMillis = log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
-        if (graceMillis > 0) {
-            // The state machine would refuse too, but every client asks again and again.
-            from.send(
-                    callId,
-                    new Response.Refused(ErrorCode.BUSY, RefusalText.inGracePeriod(graceMillis)));
-            return;
-        }
-        User user = permissions.user(from.caller());
-        if (user == null) {
-            deny(from, callId);
-            return;
-        }
-        String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
-        String overQuota = quotas.admit(from, client);
-        if (overQuota != null) {
-            from.send(callId, OlderVersions.noSession(from, overQuota));
-            return;
-        }
-        Command open =
-                new Command.OpenSession(
-                        request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        memory.offer(open, verdict -> answerOpened(from, callId, verdict));
-        log.appendOffered();
-    }
-
-    private void answerOpened(ClientConnection from, long callId, Verdict verdict) {
-        Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
-        if (outcome instanceof Outcome.SessionOpened opened) {
-            attach(from, opened.session());
-        }
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
-            deny(from, callId);
-        } else if (outcome instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.LIMIT_REACHED) {
-            from.send(callId, OlderVersions.noSession(from, refused.detail()));
-        } else {
-            answers.answer(from, callId, 0, verdict);
-        }
-    }
-
-    private void deny(ClientConnection from, long callId) {
-        from.send(callId, permissions.denied(from.caller(), from.caller().objection()));
-    }
-
-    private void attach(ClientConnection from, long callId, Request.Attach request) {
-        if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
-            from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
-        } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
-            confirmAttach(from, callId, request.session());
-        } else {
-            // Another node may lead and have the session: only a majority can tell.
-            keepAlives.ask(
-                    request.session(),
-                    reply(from, callId, request.session(), () -> attach(from, callId, request)));
-        }
-    }
-
-    private void confirmAttach(ClientConnection from, long callId, SessionId session) {
-        log.read(state -> state.clientName(session))
-                .ifPresent(client -> quotas.readmit(from, client, sessions.connectionOf(session)));
-        from.send(
-                callId,
-                attach(from, session) ? new Response.Attached(session) : answers.notLeader());
-    }
-
-    /**
-     * Attaches the connection to the session. Returns false if this node has stopped leading
-     * meanwhile: it has forgotten its sessions, and nobody would count what this connection sends.
-     */
-    private boolean attach(ClientConnection from, SessionId session) {
-        SessionLine line = sessions.attach(session, from);
-        from.attached(session, line);
-        if (sessions.isOpen(session, line)) {
-            return true;
-        }
-        from.detached();
-        return false;
-    }
-
-    private void closeSession(ClientConnection from, long callId, Request.CloseSession request) {
-        log.propose(
-                new Command.CloseSession(request.session(), request.secret()),
-                verdict -> answers.answer(from, callId, 0, verdict));
-    }
-
-    private void keepAlive(ClientConnection from, RequestFrame frame, Request.KeepAlive request) {
-        long callId = frame.callId();
-        if (request.pending().size() > ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE) {
-            // The answer can be three times as long as the request, and must fit into a frame.
-            from.send(
-                    callId,
-                    new Response.Refused(
-                            ErrorCode.MALFORMED,
-                            "a keep-alive can ask about at most %d requests"
-                                    .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
-        } else if (isAllowed(from, callId, request.session())) {
-            keepAlives.ask(
-                    request.session(),
-                    reply(
-                            from,
-                            callId,
-                            request.session(),
-                            () -> answers.keptAlive(from, frame, request)));
-        }
-    }
-
-    private KeepAliveReply reply(
-            ClientConnection from, long callId, SessionId session, Runnable alive) {
-        return new KeepAliveReply() {
-            @Override
-            public void alive() {
-                alive.run();
-            }
-
-            @Override
-            public void expired() {
-                from.send(callId, answers.sessionExpired(session));
-            }
-
-            @Override
-            public void unconfirmed() {
-                from.send(callId, answers.notLeader());
-            }
-        };
-    }
-
-    private boolean isAllowed(ClientConnection from, long callId, SessionId session) {
-        if (from.speaksFor(session)) {
-            return true;
-        }
-        from.send(
-                callId,
-                new Response.Refused(
-                        ErrorCode.DENIED, "this connection is not attached to the session"));
-        return false;
     }
 }

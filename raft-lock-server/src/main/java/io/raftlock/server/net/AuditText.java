@@ -1,0 +1,84 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Right;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.UserChange;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** What operators did, in the words of the audit log. */
+final class AuditText {
+    private AuditText() {}
+
+    static String of(Request.ForceRelease force, SessionId session) {
+        return "freed \"%s\" by force (%s%s, grace %d ms)%s"
+                .formatted(
+                        force.name(),
+                        force.token() == 0 ? "all holds" : "token " + force.token(),
+                        session.equals(AdministrativeRequests.ANY_SESSION)
+                                ? ""
+                                : " of session " + session,
+                        force.graceMillis(),
+                        because(force.reason()));
+    }
+
+    /** Returns what a request to the {@link Administration} did, if it is worth a line. */
+    static Optional<String> of(Request request, Response response) {
+        if (request instanceof Request.ChangeMembership change
+                && response instanceof Response.ChangeAccepted) {
+            return Optional.of(change.change().toString());
+        }
+        if (request instanceof Request.ReadBackup read
+                && read.backup() == 0
+                && response instanceof Response.BackupPart) {
+            return Optional.of("read a backup");
+        }
+        if (request instanceof Request.TransferLeadership transfer
+                && response instanceof Response.Done) {
+            String successor =
+                    transfer.memberId().isEmpty() ? "another member" : transfer.memberId();
+            return Optional.of("transferred leadership to " + successor);
+        }
+        return Optional.empty();
+    }
+
+    static String because(String reason) {
+        return reason.isEmpty() ? "" : ": " + reason;
+    }
+
+    static String of(Quota quota) {
+        String which =
+                "the quota of %s of the %s"
+                                .formatted(quota.resource(), quota.scope())
+                                .toLowerCase(Locale.ROOT)
+                        + " \""
+                        + quota.name()
+                        + "\"";
+        return quota.most() == Quota.UNLIMITED
+                ? "removed " + which
+                : "set " + which + " to " + quota.most();
+    }
+
+    static String of(UserChange change) {
+        String user = " \"" + change.name() + "\"";
+        if (change instanceof UserChange.Grant grant) {
+            return "granted" + user + " " + of(grant.right());
+        }
+        if (change instanceof UserChange.Revoke revoke) {
+            return "revoked from" + user + " " + of(revoke.right());
+        }
+        if (change instanceof UserChange.Add) {
+            return "added the user" + user;
+        }
+        return (change instanceof UserChange.Renew ? "renewed the secret of" : "removed the user")
+                + user;
+    }
+
+    private static String of(Right right) {
+        return right.action().toString().toLowerCase(Locale.ROOT) + " \"" + right.prefix() + "\"";
+    }
+}

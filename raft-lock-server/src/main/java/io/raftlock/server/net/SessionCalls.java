@@ -1,0 +1,200 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.User;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.log.Verdict;
+import io.raftlock.server.session.KeepAliveReply;
+import io.raftlock.server.session.NodeClock;
+
+import java.util.Optional;
+
+/**
+ * Opens, attaches, keeps alive and closes sessions, on the leader. Requests come on the event
+ * loops, verdicts on the apply thread, answers to keep-alives on the tick thread.
+ */
+final class SessionCalls {
+    private final NodeFacts facts;
+    private final ReplicatedLog log;
+    private final NodeClock clock;
+    private final ConnectedSessions sessions;
+    private final KeepAlives keepAlives;
+    private final Answers answers;
+    private final Permissions permissions;
+    private final ClientQuotas quotas;
+    private final MemoryGuard memory;
+
+    SessionCalls(
+            NodeFacts facts,
+            ReplicatedLog log,
+            NodeClock clock,
+            ConnectedSessions sessions,
+            KeepAlives keepAlives,
+            Answers answers,
+            Permissions permissions,
+            ClientQuotas quotas,
+            MemoryGuard memory) {
+        this.facts = facts;
+        this.log = log;
+        this.clock = clock;
+        this.sessions = sessions;
+        this.keepAlives = keepAlives;
+        this.answers = answers;
+        this.permissions = permissions;
+        this.quotas = quotas;
+        this.memory = memory;
+    }
+
+    void openSession(ClientConnection from, long callId, Request.OpenSession request) {
+        Optional<String> objection = facts.objectionToTtl(request.ttlMillis());
+        if (objection.isPresent()) {
+            from.send(callId, new Response.Refused(ErrorCode.INVALID_TTL, objection.get()));
+            return;
+        }
+        long graceMillis = log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
+        if (graceMillis > 0) {
+            // The state machine would refuse too, but every client asks again and again.
+            from.send(
+                    callId,
+                    new Response.Refused(ErrorCode.BUSY, RefusalText.inGracePeriod(graceMillis)));
+            return;
+        }
+        User user = permissions.user(from.caller());
+        if (user == null) {
+            deny(from, callId);
+            return;
+        }
+        String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
+        String overQuota = quotas.admit(from, client);
+        if (overQuota != null) {
+            from.send(callId, OlderVersions.noSession(from, overQuota));
+            return;
+        }
+        Command open =
+                new Command.OpenSession(
+                        request.secret(), request.ttlMillis(), request.metadata(), user.id());
+        memory.offer(open, verdict -> answerOpened(from, callId, verdict));
+        log.appendOffered();
+    }
+
+    private void answerOpened(ClientConnection from, long callId, Verdict verdict) {
+        Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
+        if (outcome instanceof Outcome.SessionOpened opened) {
+            attach(from, opened.session());
+        }
+        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
+            deny(from, callId);
+        } else if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.LIMIT_REACHED) {
+            from.send(callId, OlderVersions.noSession(from, refused.detail()));
+        } else {
+            answers.answer(from, callId, 0, verdict);
+        }
+    }
+
+    private void deny(ClientConnection from, long callId) {
+        from.send(callId, permissions.denied(from.caller(), from.caller().objection()));
+    }
+
+    void attach(ClientConnection from, long callId, Request.Attach request) {
+        if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
+            from.send(callId, permissions.denied(from.caller(), RefusalText.of(ErrorCode.DENIED)));
+        } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
+            confirmAttach(from, callId, request.session());
+        } else {
+            // Another node may lead and have the session: only a majority can tell.
+            keepAlives.ask(
+                    request.session(),
+                    reply(from, callId, request.session(), () -> attach(from, callId, request)));
+        }
+    }
+
+    private void confirmAttach(ClientConnection from, long callId, SessionId session) {
+        log.read(state -> state.clientName(session))
+                .ifPresent(client -> quotas.readmit(from, client, sessions.connectionOf(session)));
+        from.send(
+                callId,
+                attach(from, session) ? new Response.Attached(session) : answers.notLeader());
+    }
+
+    /**
+     * Attaches the connection to the session. Returns false if this node has stopped leading
+     * meanwhile: it has forgotten its sessions, and nobody would count what this connection sends.
+     */
+    private boolean attach(ClientConnection from, SessionId session) {
+        SessionLine line = sessions.attach(session, from);
+        from.attached(session, line);
+        if (sessions.isOpen(session, line)) {
+            return true;
+        }
+        from.detached();
+        return false;
+    }
+
+    void closeSession(ClientConnection from, long callId, Request.CloseSession request) {
+        log.propose(
+                new Command.CloseSession(request.session(), request.secret()),
+                verdict -> answers.answer(from, callId, 0, verdict));
+    }
+
+    void keepAlive(ClientConnection from, RequestFrame frame, Request.KeepAlive request) {
+        long callId = frame.callId();
+        if (request.pending().size() > ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE) {
+            // The answer can be three times as long as the request, and must fit into a frame.
+            from.send(
+                    callId,
+                    new Response.Refused(
+                            ErrorCode.MALFORMED,
+                            "a keep-alive can ask about at most %d requests"
+                                    .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
+        } else if (isAllowed(from, callId, request.session())) {
+            keepAlives.ask(
+                    request.session(),
+                    reply(
+                            from,
+                            callId,
+                            request.session(),
+                            () -> answers.keptAlive(from, frame, request)));
+        }
+    }
+
+    private KeepAliveReply reply(
+            ClientConnection from, long callId, SessionId session, Runnable alive) {
+        return new KeepAliveReply() {
+            @Override
+            public void alive() {
+                alive.run();
+            }
+
+            @Override
+            public void expired() {
+                from.send(callId, answers.sessionExpired(session));
+            }
+
+            @Override
+            public void unconfirmed() {
+                from.send(callId, answers.notLeader());
+            }
+        };
+    }
+
+    /** Whether the connection speaks for the session; if not, it says so. */
+    boolean isAllowed(ClientConnection from, long callId, SessionId session) {
+        if (from.speaksFor(session)) {
+            return true;
+        }
+        from.send(
+                callId,
+                new Response.Refused(
+                        ErrorCode.DENIED, "this connection is not attached to the session"));
+        return false;
+    }
+}
