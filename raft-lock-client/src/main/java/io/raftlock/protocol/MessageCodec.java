@@ -13,6 +13,11 @@ public final class MessageCodec {
 
     public static void encode(RequestFrame frame, ByteBuf out) {
         Request request = frame.request();
+        ExtraTerms extras = ExtraTerms.NONE;
+        if (request instanceof Request.AcquireWithExtras with) {
+            request = with.acquire();
+            extras = with.extras();
+        }
         out.writeByte(request.kind().code());
         out.writeShort(frame.group());
         out.writeLong(frame.callId());
@@ -24,6 +29,7 @@ public final class MessageCodec {
             OptionalFields.writeLogin(out, hello.login());
         }
         RecallCodec.writeField(out, request);
+        OptionalFields.writeExtras(out, extras);
     }
 
     /**

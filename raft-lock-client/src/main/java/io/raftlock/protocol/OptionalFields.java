@@ -15,17 +15,20 @@ import org.jspecify.annotations.Nullable;
  *     members that the client knows; in an answer, the members
  * @param field2 likewise; in a Hello, as whom the client asks
  * @param field3 likewise; see {@link RecallCodec}
+ * @param extras the fields from {@link #FIRST_REQUIRED} on that are known
  * @param firstUnsupported the first field that the reader must know but does not, or 0
  */
 record OptionalFields(
         @Nullable ByteBuf field1,
         @Nullable ByteBuf field2,
         @Nullable ByteBuf field3,
+        ExtraTerms extras,
         int firstUnsupported) {
     /** A reader skips unknown fields below this number, and must know all others. */
     private static final int FIRST_REQUIRED = 128;
 
-    private static final OptionalFields NONE = new OptionalFields(null, null, null, 0);
+    private static final OptionalFields NONE =
+            new OptionalFields(null, null, null, ExtraTerms.NONE, 0);
 
     /** Appends a field. Only for connections on which version 2 was agreed. */
     static void write(ByteBuf out, int number, byte[] value) {
@@ -47,6 +50,14 @@ record OptionalFields(
         int start = out.writerIndex();
         value.run();
         out.setShort(start - Short.BYTES, out.writerIndex() - start);
+    }
+
+    static void writeExtras(ByteBuf out, ExtraTerms extras) {
+        if (!extras.isEmpty()) {
+            extras.values()
+                    .forEach(
+                            (term, value) -> append(out, term.field(), () -> out.writeLong(value)));
+        }
     }
 
     static void writeLogin(ByteBuf out, Login login) {
@@ -75,6 +86,7 @@ record OptionalFields(
         ByteBuf field1 = null;
         ByteBuf field2 = null;
         ByteBuf field3 = null;
+        ExtraTerms extras = ExtraTerms.NONE;
         int firstUnsupported = 0;
         int last = 0;
         while (in.isReadable()) {
@@ -84,18 +96,22 @@ record OptionalFields(
                         "optional fields out of order: %d after %d".formatted(number, last));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
+            ExtraTerm term = number < FIRST_REQUIRED ? null : ExtraTerm.find(number);
             if (number == 1) {
                 field1 = value;
             } else if (number == 2) {
                 field2 = value;
             } else if (number == RecallCodec.FIELD) {
                 field3 = value;
+            } else if (term != null) {
+                extras = extras.with(term, value.readLong());
+                requireEnd(value);
             } else if (firstUnsupported == 0 && number >= FIRST_REQUIRED) {
                 firstUnsupported = number;
             }
             last = number;
         }
-        return new OptionalFields(field1, field2, field3, firstUnsupported);
+        return new OptionalFields(field1, field2, field3, extras, firstUnsupported);
     }
 
     /** Returns the version in a request, or {@link RequestFrame#NOT_ASKED}. */
@@ -116,7 +132,8 @@ record OptionalFields(
     /** Returns the request with what its fields say. */
     Request addTo(Request request) {
         if (field2 == null || !(request instanceof Request.Hello hello)) {
-            return field3 == null ? request : RecallCodec.readField(field3, request);
+            Request read = field3 == null ? request : RecallCodec.readField(field3, request);
+            return read instanceof Request.Acquire acquire ? extras.addTo(acquire) : read;
         }
         Login login = WIRE.read(field2, Login.class);
         requireEnd(field2);

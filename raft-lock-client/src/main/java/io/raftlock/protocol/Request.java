@@ -111,6 +111,39 @@ public sealed interface Request {
         }
     }
 
+    /** An {@link Acquire}, of the same kind, with optional fields that the node must know. */
+    record AcquireWithExtras(Acquire acquire, ExtraTerms extras) implements Numbered {
+        @Override
+        public SessionId session() {
+            return acquire.session();
+        }
+
+        @Override
+        public long number() {
+            return acquire.number();
+        }
+
+        @Override
+        public long answeredUpTo() {
+            return acquire.answeredUpTo();
+        }
+
+        @Override
+        public Operation operation() {
+            return Operation.ACQUIRE;
+        }
+
+        @Override
+        public Kind kind() {
+            return acquire.kind();
+        }
+
+        @Override
+        public int requiredVersion() {
+            return Math.max(2, acquire.requiredVersion());
+        }
+    }
+
     /** Cancels the acquire with that number, whether it waits, holds, or has yet to arrive. */
     record CancelAcquire(SessionId session, long number, long answeredUpTo, long acquireNumber)
             implements Numbered {

@@ -405,7 +405,10 @@ class GoldenFramesTest {
     @Test
     void everyRecordOfAMessageHasAKind() {
         assertThat(Stream.of(Request.Kind.values()).<Class<?>>map(Request.Kind::type))
-                .hasSameElementsAs(records(Request.class).toList());
+                .hasSameElementsAs(
+                        records(Request.class)
+                                .filter(type -> type != Request.AcquireWithExtras.class)
+                                .toList());
         assertThat(Stream.of(Response.Kind.values()).<Class<?>>map(Response.Kind::type))
                 .hasSameElementsAs(records(Response.class).toList());
     }

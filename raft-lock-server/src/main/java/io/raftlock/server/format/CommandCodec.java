@@ -2,6 +2,7 @@ package io.raftlock.server.format;
 
 import static io.raftlock.server.format.DiskCodec.DISK;
 
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
@@ -22,7 +23,8 @@ final class CommandCodec {
         switch (command.kind()) {
             case ACQUIRE -> writeAcquire(out, (Request.Acquire) body);
             case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                    writeWithOptions(out, (Request.Acquire) body);
+                    writeWithOptions(
+                            out, (Request.Acquire) body, ((Command.Numbered) command).extras());
             case OPEN_SESSION -> DISK.writeFirst(out, body, 3);
             case OPEN_SESSION_OF_USER -> {
                 out.writeLong(((Command.OpenSession) body).user());
@@ -44,8 +46,10 @@ final class CommandCodec {
                 switch (kind) {
                     case ACQUIRE -> readAcquire(in, OptionsCodec.Options.NONE);
                     case ACQUIRE_WITH_OPTIONS -> readAcquire(in, OptionsCodec.read(in));
-                    case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                            readAcquire(in, OptionsCodec.readWithCaching(in));
+                    case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED -> {
+                        OptionsCodec.Options options = OptionsCodec.readWithCaching(in);
+                        yield options.extras().addTo(readAcquire(in, options));
+                    }
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
@@ -70,9 +74,9 @@ final class CommandCodec {
         out.writeText(lock.metadata());
     }
 
-    private static void writeWithOptions(FieldWriter out, Request.Acquire acquire)
-            throws IOException {
-        OptionsCodec.write(out, acquire.lock());
+    private static void writeWithOptions(
+            FieldWriter out, Request.Acquire acquire, ExtraTerms extras) throws IOException {
+        OptionsCodec.write(out, acquire.lock(), extras);
         writeAcquire(out, acquire);
     }
 
@@ -117,7 +121,8 @@ final class CommandCodec {
                         takeUp.number(),
                         takeUp.answeredUpTo(),
                         false,
-                        takeUp.lock()));
+                        takeUp.lock()),
+                ExtraTerms.NONE);
     }
 
     static Request.TakeUp readTakeUp(FieldReader in) throws IOException {

@@ -43,7 +43,7 @@ public final class EntryCodec {
     public static int format(Entry entry) {
         int format = Snapshot.FIRST_FORMAT;
         for (Command command : entry.commands()) {
-            format = Math.max(format, command.kind().format());
+            format = Math.max(format, command.requiredFormat());
         }
         return format;
     }
@@ -138,7 +138,7 @@ public final class EntryCodec {
             Command command = CommandCodec.read(code, in);
             in.checkEnd();
             // Nodes that know only the entry's format cannot read this command, and all must agree.
-            return command.kind().format() > versions.ofEntry()
+            return command.requiredFormat() > versions.ofEntry()
                     ? new Command.Malformed()
                     : checkFormat(command, versions.newest());
         } catch (IOException unreadable) {

@@ -145,7 +145,7 @@ final class LockRecordCodec {
         if (isKnown) {
             out.writeByte(KNOWN_SET);
         } else if (has(Snapshot.KINDS_FORMAT)) {
-            OptionsCodec.write(out, request);
+            OptionsCodec.write(out, request, claim.extras());
             if (request.isSet()) {
                 out.writeName(request.name());
             }
@@ -236,7 +236,8 @@ final class LockRecordCodec {
                                 in.readLong(),
                                 in.readText(),
                                 options.mode(),
-                                options.terms()));
+                                options.terms()),
+                        options.extras());
         Claim known = takeKnown(claim);
         return known == null ? claim : known;
     }

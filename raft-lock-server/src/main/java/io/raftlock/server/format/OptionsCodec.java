@@ -1,6 +1,8 @@
 package io.raftlock.server.format;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -21,15 +23,16 @@ final class OptionsCodec {
     private static final int UNTIMED = 8;
     private static final int CACHED = 16;
     private static final int IN_USE = 32;
+    private static final int EXTRAS = 64;
     private static final int BEFORE_CACHING = MODE | MIN_HOLD | OTHERS | UNTIMED;
 
     private OptionsCodec() {}
 
-    record Options(LockMode mode, AcquireTerms terms) {
-        static final Options NONE = new Options(LockMode.MUTEX, AcquireTerms.NONE);
+    record Options(LockMode mode, AcquireTerms terms, ExtraTerms extras) {
+        static final Options NONE = new Options(LockMode.MUTEX, AcquireTerms.NONE, ExtraTerms.NONE);
     }
 
-    static void write(FieldWriter out, LockRequest lock) throws IOException {
+    static void write(FieldWriter out, LockRequest lock, ExtraTerms extras) throws IOException {
         LockMode mode = lock.mode();
         AcquireTerms terms = lock.terms();
         boolean hasMode = !mode.equals(LockMode.MUTEX);
@@ -39,7 +42,8 @@ final class OptionsCodec {
                         | (terms.others().isEmpty() ? 0 : OTHERS)
                         | (terms.isUntimed() ? UNTIMED : 0)
                         | (terms.isCached() ? CACHED : 0)
-                        | (terms.inUse().isEmpty() ? 0 : IN_USE));
+                        | (terms.inUse().isEmpty() ? 0 : IN_USE)
+                        | (extras.isEmpty() ? 0 : EXTRAS));
         if (hasMode) {
             out.writeByte(mode.kind().code());
             out.writeInt(mode.permits());
@@ -60,6 +64,13 @@ final class OptionsCodec {
                 out.writeLong(number);
             }
         }
+        if (!extras.isEmpty()) {
+            out.writeByte(extras.values().size());
+            for (ExtraTerm term : extras.values().keySet()) {
+                out.writeByte(term.field());
+                out.writeLong(extras.get(term));
+            }
+        }
     }
 
     static Options read(FieldReader in) throws IOException {
@@ -72,7 +83,7 @@ final class OptionsCodec {
 
     /** Reads the options after their first byte. */
     static Options readWithCaching(FieldReader in, int options) throws IOException {
-        return read(in, options, BEFORE_CACHING | CACHED | IN_USE);
+        return read(in, options, BEFORE_CACHING | CACHED | IN_USE | EXTRAS);
     }
 
     private static Options read(FieldReader in, int options, int known) throws IOException {
@@ -86,7 +97,24 @@ final class OptionsCodec {
         return new Options(
                 mode,
                 AcquireTerms.of(minHoldMillis, others, (options & UNTIMED) != 0)
-                        .withCaching((options & CACHED) != 0, inUse));
+                        .withCaching((options & CACHED) != 0, inUse),
+                (options & EXTRAS) == 0 ? ExtraTerms.NONE : readExtras(in));
+    }
+
+    private static ExtraTerms readExtras(FieldReader in) throws IOException {
+        ExtraTerms extras = ExtraTerms.NONE;
+        for (int left = in.readByte(); left > 0; left--) {
+            ExtraTerm term = ExtraTerm.find(in.readByte());
+            if (term == null) {
+                throw new UnreadableException("unknown term of an acquire");
+            }
+            extras = extras.with(term, in.readLong());
+        }
+        if (extras.isEmpty()) {
+            // Nodes that know no extras cannot read this, and all must agree.
+            throw new UnreadableException("an acquire announces extras and has none");
+        }
+        return extras;
     }
 
     private static List<Long> readNumbers(FieldReader in) throws IOException {

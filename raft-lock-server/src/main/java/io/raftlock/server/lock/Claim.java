@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
@@ -8,13 +9,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /** An acquire that waits for its lock or holds it. */
-public record Claim(SessionId session, long number, LockRequest lock) {
+public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
     /** No session has this id. */
     static final SessionId NOBODY = new SessionId(0);
 
     static final Comparator<Claim> ORDER =
             Comparator.comparing(Claim::session).thenComparingLong(Claim::number);
+
+    public Claim(SessionId session, long number, LockRequest lock) {
+        this(session, number, lock, ExtraTerms.NONE);
+    }
 
     /** Returns the claim of a reservation, which can be taken up with the secret if it is not 0. */
     static Claim reservation(LockRequest of, long secret) {

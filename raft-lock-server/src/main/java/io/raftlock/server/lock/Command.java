@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.codec.KindTable;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -144,11 +145,15 @@ public sealed interface Command {
     /**
      * A request of a client, which takes effect at most once by its number.
      *
-     * @param request a count-down or a resize is always in its form with a lifetime, which may be 0
+     * @param request a count-down or a resize is always in its form with a lifetime, which may be
+     *     0, and an acquire is without its extras
      */
-    record Numbered(Request.Numbered request) implements Command {
+    record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
-            if (request instanceof Request.CountDown down) {
+            if (request instanceof Request.AcquireWithExtras with) {
+                request = with.acquire();
+                extras = with.extras();
+            } else if (request instanceof Request.CountDown down) {
                 request =
                         new Request.CountDownWithLifetime(
                                 down.session(),
@@ -192,11 +197,16 @@ public sealed interface Command {
             };
         }
 
-        private static Kind kindOfAcquire(LockRequest lock) {
+        @Override
+        public int requiredFormat() {
+            return Math.max(kind().format(), extras.format());
+        }
+
+        private Kind kindOfAcquire(LockRequest lock) {
             if (lock.mode().permits() > lock.mode().limit()) {
                 return Kind.ACQUIRE_ABOVE_DECLARED;
             }
-            if (lock.terms().hasCaching()) {
+            if (lock.terms().hasCaching() || !extras.isEmpty()) {
                 return Kind.ACQUIRE_WITH_CACHING;
             }
             return lock.mode().equals(LockMode.MUTEX) && lock.terms().equals(AcquireTerms.NONE)
@@ -221,7 +231,7 @@ public sealed interface Command {
     }
 
     static Numbered of(Request.Numbered request) {
-        return new Numbered(request);
+        return new Numbered(request, ExtraTerms.NONE);
     }
 
     /**
@@ -233,6 +243,11 @@ public sealed interface Command {
 
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
+    }
+
+    /** The first format of entries and snapshots that has this command. */
+    default int requiredFormat() {
+        return kind().format();
     }
 
     /** The kinds of command, each with its code, its first format and its record. */
@@ -258,7 +273,7 @@ public sealed interface Command {
         COUNT_DOWN(18, Snapshot.KINDS_FORMAT, Request.CountDown.class),
         OPEN_SESSION_OF_USER(19, Snapshot.KINDS_FORMAT, OpenSession.class),
         CHANGE_USER(20, Snapshot.KINDS_FORMAT, ChangeUser.class),
-        /** An acquire that caches its lock, or names cached locks in use. */
+        /** An acquire that caches its lock, names cached locks in use, or has extras. */
         ACQUIRE_WITH_CACHING(21, Snapshot.RECALLS_FORMAT, Request.Acquire.class),
         RENEW_TOKENS(22, Snapshot.RECALLS_FORMAT, Request.RenewTokens.class),
         FORCE_RELEASE(23, Snapshot.RECALLS_FORMAT, ForceRelease.class),

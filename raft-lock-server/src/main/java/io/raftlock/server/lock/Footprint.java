@@ -32,6 +32,7 @@ final class Footprint {
     private static final int TERMS_BYTES = 56;
     private static final int LIST_BYTES = 48;
     private static final int IN_USE_BYTES = 100;
+    private static final int EXTRA_TERM_BYTES = 200;
 
     private static final int HOLD_BYTES = 152;
     private static final int SHARED_HOLD_BYTES = 164;
@@ -84,7 +85,7 @@ final class Footprint {
 
     static long ofWait(Claim claim) {
         return WAIT_BYTES
-                + ofRequest(claim.lock())
+                + ofClaim(claim)
                 + (long) claim.lockCount() * PLACE_IN_QUEUE_BYTES
                 + (claim.isUntimed() ? UNTIMED_WAIT_BYTES : 0)
                 + (claim.permits() > 1 ? LARGE_REQUEST_BYTES : 0)
@@ -93,7 +94,7 @@ final class Footprint {
 
     static long ofHold(Grant hold) {
         LockRequest request = hold.claim().lock();
-        long total = HOLD_BYTES + ofRequest(request) + (hold.hasDeadline() ? DEADLINE_BYTES : 0);
+        long total = HOLD_BYTES + ofClaim(hold.claim()) + (hold.hasDeadline() ? DEADLINE_BYTES : 0);
         if (request.mode().kind() != LockMode.Kind.MUTEX) {
             total += SHARED_HOLD_BYTES + (hold.hasDeadline() ? TREE_ENTRY_BYTES : 0);
         }
@@ -104,7 +105,8 @@ final class Footprint {
     }
 
     /** A claim of one lock shares that lock's name, while a set has names of its own. */
-    private static long ofRequest(LockRequest request) {
+    private static long ofClaim(Claim claim) {
+        LockRequest request = claim.lock();
         AcquireTerms terms = request.terms();
         long total = CLAIM_BYTES + ofText(request.metadata());
         if (request.mode().kind() != LockMode.Kind.MUTEX) {
@@ -113,6 +115,7 @@ final class Footprint {
         if (terms.minHoldMillis() != 0 || terms.hasCaching() || request.isSet()) {
             total += TERMS_BYTES;
         }
+        total += (long) claim.extras().values().size() * EXTRA_TERM_BYTES;
         if (!terms.inUse().isEmpty()) {
             total += LIST_BYTES + (long) terms.inUse().size() * IN_USE_BYTES;
         }

@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -61,7 +62,7 @@ final class LockCommands {
     Outcome perform(LogPosition at, Session session, Command.Numbered command) {
         Request.Numbered request = command.request();
         return switch (request.operation()) {
-            case ACQUIRE -> acquire(at, session, (Request.Acquire) request);
+            case ACQUIRE -> acquire(at, session, (Request.Acquire) request, command.extras());
             case CANCEL_ACQUIRE -> cancelAcquire(at, session, (Request.CancelAcquire) request);
             case RELEASE -> release(at, session, (Request.Release) request);
             case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
@@ -93,13 +94,14 @@ final class LockCommands {
         }
     }
 
-    private Outcome acquire(LogPosition at, Session session, Request.Acquire acquire) {
+    private Outcome acquire(
+            LogPosition at, Session session, Request.Acquire acquire, ExtraTerms extras) {
         if (!RequestBounds.hold(acquire.lock())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());
         LockRequest wanted = isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
-        Claim claim = new Claim(session.id(), acquire.number(), wanted);
+        Claim claim = new Claim(session.id(), acquire.number(), wanted, extras);
         endExpired(at, claim.names());
         Outcome overQuota = quotas.objectionToLocks(session, claim);
         if (overQuota != null) {

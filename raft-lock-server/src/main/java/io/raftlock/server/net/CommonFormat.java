@@ -45,7 +45,7 @@ final class CommonFormat {
 
     /** Returns why the command cannot be proposed, or null if it can. */
     Response.@Nullable Refused objectionTo(Command command) {
-        if (includes(command.kind().format())) {
+        if (includes(command.requiredFormat())) {
             return null;
         }
         return clock.nanos() - leadsSinceNanos < SEARCH_NANOS

@@ -84,11 +84,7 @@ final class LockRequests {
 
     /** Handles a request on a connection that speaks for its session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
-        Command.Numbered command =
-                Command.of(
-                        request instanceof Request.Acquire acquire
-                                ? supported(from, acquire)
-                                : request);
+        Command.Numbered command = supported(from, Command.of(request));
         Response objection = format.objectionTo(command);
         if (objection != null) {
             from.send(callId, objection);
@@ -100,7 +96,10 @@ final class LockRequests {
     }
 
     /** Leaves out what an acquire can do without, if a member or the client is too old for it. */
-    private Request.Acquire supported(ClientConnection from, Request.Acquire request) {
+    private Command.Numbered supported(ClientConnection from, Command.Numbered command) {
+        if (!(command.request() instanceof Request.Acquire request)) {
+            return command;
+        }
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
                 && (OlderVersions.isFirst(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
@@ -110,13 +109,15 @@ final class LockRequests {
             lock = lock.timed();
         }
         return lock.equals(request.lock())
-                ? request
-                : new Request.Acquire(
-                        request.session(),
-                        request.number(),
-                        request.answeredUpTo(),
-                        request.queue(),
-                        lock);
+                ? command
+                : new Command.Numbered(
+                        new Request.Acquire(
+                                request.session(),
+                                request.number(),
+                                request.answeredUpTo(),
+                                request.queue(),
+                                lock),
+                        command.extras());
     }
 
     private void acquire(

@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.base;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ public final class OptionValues implements Cloneable {
     public long maxHoldMillis;
 
     public String metadata = "";
+
+    /** What else the cluster is asked for. */
+    public ExtraTerms extras = ExtraTerms.NONE;
 
     /** Receives the place in the queue. */
     public @Nullable IntConsumer onProgress;
@@ -58,6 +62,10 @@ public final class OptionValues implements Cloneable {
 
     /** Whether the cluster need not know when such a hold begins and ends. */
     public boolean isCacheable() {
-        return minHoldMillis == 0 && maxHoldMillis == 0 && owner == 0 && !isPatient;
+        return minHoldMillis == 0
+                && maxHoldMillis == 0
+                && owner == 0
+                && !isPatient
+                && extras.isEmpty();
     }
 }

@@ -179,7 +179,9 @@ final class NodeConnection implements Transport.Listener {
             silentSince = now;
         }
         lastCallId++;
-        boolean isTry = request instanceof Request.Acquire acquire && !acquire.queue();
+        Request asked =
+                request instanceof Request.AcquireWithExtras with ? with.acquire() : request;
+        boolean isTry = asked instanceof Request.Acquire acquire && !acquire.queue();
         calls.put(lastCallId, new Call(handler, now, isTry));
         if (isGreeted && !isWatched) {
             watch(silenceNanos);

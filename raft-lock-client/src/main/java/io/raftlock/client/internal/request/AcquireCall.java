@@ -350,6 +350,8 @@ public final class AcquireCall extends NumberedRequest {
                 isTry()
                         ? lock().withCaching(isCached, List.of())
                         : lock().untimed().withCaching(isCached, spec.inUse());
-        return new Request.Acquire(in, number(), answeredUpTo, mayQueue(), lock);
+        return options()
+                .extras
+                .addTo(new Request.Acquire(in, number(), answeredUpTo, mayQueue(), lock));
     }
 }

@@ -1,0 +1,41 @@
+package io.raftlock.protocol;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The {@link ExtraTerm}s that an acquire sets, with their values. */
+public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
+    public static final ExtraTerms NONE = new ExtraTerms(new TreeMap<>());
+
+    public ExtraTerms {
+        SortedMap<ExtraTerm, Long> set = new TreeMap<>(values);
+        set.values().removeIf(value -> value == 0);
+        values = Collections.unmodifiableSortedMap(set);
+    }
+
+    /** Returns the value of the term, or 0 if it is not set. */
+    public long get(ExtraTerm term) {
+        return values.getOrDefault(term, 0L);
+    }
+
+    public ExtraTerms with(ExtraTerm term, long value) {
+        SortedMap<ExtraTerm, Long> changed = new TreeMap<>(values);
+        changed.put(term, value);
+        return new ExtraTerms(changed);
+    }
+
+    public boolean isEmpty() {
+        return values.isEmpty();
+    }
+
+    /** Returns the first format that has all of them; 0 if there are none. */
+    public int format() {
+        return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
+    }
+
+    /** Returns the request for an acquire with these terms. */
+    public Request.Numbered addTo(Request.Acquire acquire) {
+        return isEmpty() ? acquire : new Request.AcquireWithExtras(acquire, this);
+    }
+}
