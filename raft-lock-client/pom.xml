@@ -11,7 +11,7 @@
   <description>The client library and the client protocol.</description>
   <properties>
     <module.name>io.raftlock.client</module.name>
-    <public.api>io/raftlock/client/**/*.java, io/raftlock/protocol/SessionId.java</public.api>
+    <public.api>io/raftlock/client/*.java, io/raftlock/client/guard/*.java, io/raftlock/protocol/SessionId.java</public.api>
   </properties>
   <dependencies>
     <dependency>
@@ -68,6 +68,23 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- Netty 4.1 has automatic modules only, and two modules in signatures are optional. -->
+            <arg>-Xlint:-exports,-module,-requires-automatic,-requires-transitive-automatic</arg>
+          </compilerArgs>
+          <!-- For the tests. The consumer tests use the module path. -->
+          <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

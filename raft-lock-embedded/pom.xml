@@ -144,7 +144,7 @@
               <outputDirectory>${node.directory}</outputDirectory>
               <includeScope>compile</includeScope>
               <includeGroupIds>io.raftlock</includeGroupIds>
-              <excludes>META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml</excludes>
+              <excludes>META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml,module-info.class</excludes>
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>

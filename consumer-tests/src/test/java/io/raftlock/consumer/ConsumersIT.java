@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -101,6 +103,27 @@ class ConsumersIT {
         program.start();
         Projects.awaitOutput(program, output);
         assertThat(program.awaitExit(Projects.LONG)).as(program::log).isZero();
+    }
+
+    @Test
+    void aModuleThatRequiresTheClientRunsAndSeesNoInternals() throws IOException {
+        Programs.Result result =
+                Programs.run(Projects.LONG, projects.compileAsModule("client"), "", Map.of());
+        assertThat(result.output()).contains("stored with a token");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        ModuleDescriptor client =
+                ModuleFinder.of(release.file("raft-lock-client", "jar"))
+                        .find("io.raftlock.client")
+                        .orElseThrow()
+                        .descriptor();
+        assertThat(client.exports())
+                .filteredOn(export -> !export.isQualified())
+                .extracting(ModuleDescriptor.Exports::source)
+                .containsExactlyInAnyOrder(
+                        "io.raftlock.client",
+                        "io.raftlock.client.guard",
+                        "io.raftlock.protocol",
+                        "io.raftlock.tls");
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.stream.Collectors.joining;
+
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
@@ -111,20 +113,43 @@ final class Projects {
 
     /** Compiles the class {@code Main} of a project. */
     void compile(String project) {
+        javac(
+                "-cp",
+                classPath(project, jars(project)),
+                folder(project).resolve("Main.java").toString());
+    }
+
+    /**
+     * Compiles {@code Main} as a module that requires the client alone, and returns the command
+     * that runs it.
+     */
+    List<String> compileAsModule(String project) throws IOException {
+        Path module = Files.createDirectory(folder(project).resolve("app"));
+        Path descriptor =
+                Files.writeString(
+                        module.resolve("module-info.java"),
+                        "module app { requires io.raftlock.client; }");
+        Path main =
+                Files.writeString(
+                        module.resolve("Main.java"),
+                        "package app;\n" + Checkout.read(folder(project).resolve("Main.java")));
+        String jars =
+                jars(project).stream().map(Path::toString).collect(joining(File.pathSeparator));
+        javac("-p", jars, "-d", module.toString(), descriptor.toString(), main.toString());
+        return List.of(
+                Programs.ofJdk("java"),
+                "-p",
+                module + File.pathSeparator + jars,
+                "-m",
+                "app/app.Main");
+    }
+
+    private static void javac(String... arguments) {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        String source = folder(project).resolve("Main.java").toString();
-        String classPath = classPath(project, jars(project));
-        int exitCode =
-                ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                errors,
-                                errors,
-                                "-parameters",
-                                "-proc:none",
-                                "-cp",
-                                classPath,
-                                source);
+        String[] all =
+                Stream.concat(Stream.of("-parameters", "-proc:none"), Stream.of(arguments))
+                        .toArray(String[]::new);
+        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, all);
         assertThat(exitCode).as(() -> errors.toString(StandardCharsets.UTF_8)).isZero();
     }
 

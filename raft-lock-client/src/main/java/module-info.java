@@ -1,0 +1,18 @@
+/** The client of raft-lock; {@link io.raftlock.client} introduces it. */
+module io.raftlock.client {
+    // Types of these modules appear in the exported packages.
+    requires transitive io.netty.buffer;
+    requires transitive io.netty.handler;
+    requires transitive io.netty.transport;
+    requires transitive java.sql;
+    requires io.netty.codec;
+    requires io.netty.common;
+    requires org.slf4j;
+    requires static micrometer.core;
+    requires static org.jspecify;
+
+    exports io.raftlock.client;
+    exports io.raftlock.client.guard;
+    exports io.raftlock.protocol;
+    exports io.raftlock.tls;
+}
