@@ -80,6 +80,25 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Also the tests of version 7, but for those of its own interfaces. -->
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../spring-integration/src/test/java</root>
+              </compileSourceRoots>
+              <testExcludes>
+                <exclude>**/LeaderInitiatorTest.java</exclude>
+                <exclude>**/RaftLockRegistryTest.java</exclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">

@@ -13,6 +13,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.server.Nginx;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -224,7 +225,9 @@ class ExamplesFailoverTest {
     @Test
     void behindNginxTheThirdInLineIsGrantedThirdThoughTheLeaderIsKilled() throws Exception {
         String name = "batch";
-        try (Nginx nginx = new Nginx(folder, PORTS.next(), NODES.stream().map(Node::api).toList());
+        try (Nginx nginx =
+                        Nginx.balancing(
+                                folder, PORTS.next(), NODES.stream().map(Node::api).toList());
                 RaftLockClient client = javaClient()) {
             LockGrant first = client.lock(name).acquire();
             long releaseNanos = System.nanoTime() + HOLD.toNanos();
@@ -261,7 +264,7 @@ class ExamplesFailoverTest {
         String caller = direct.open();
         Http.Answer held = direct.acquire(holder, 1, "cut");
         try (Nginx nginx =
-                new Nginx(folder, PORTS.next(), NODES.stream().map(Node::api).toList())) {
+                Nginx.balancing(folder, PORTS.next(), NODES.stream().map(Node::api).toList())) {
             String body =
                     Http.json(
                                     "session",

@@ -7,10 +7,12 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.QueuePosition;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LocalCluster;
+import io.raftlock.server.Nginx;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterEach;
@@ -325,9 +327,10 @@ class ConsoleIT {
     void aLockIsReleasedThroughNginxWithTheDocumentedSettings(@TempDir Path prefix)
             throws IOException {
         LockGrant hung = cluster.client("export").lock("ledger").acquire();
-        try (DocumentedProxy proxy =
-                new DocumentedProxy(prefix, cluster.apiUrl(cluster.follower()))) {
-            browser.open(proxy.url());
+        try (Nginx proxy =
+                Nginx.asDocumented(
+                        prefix, new LoopbackPorts().next(), cluster.apiUrl(cluster.follower()))) {
+            browser.open(proxy.url() + "/");
             browser.await("footer", "node n");
             signIn("", LocalCluster.ADMIN_SECRET);
             browser.go("lock?name=ledger", "export");

@@ -1,21 +1,21 @@
-package io.raftlock.server.api;
+package io.raftlock.server;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.ServerProcess;
-import io.raftlock.server.Patience;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real nginx on the loopback interface, which gives each request four seconds. */
-final class Nginx implements AutoCloseable {
+/** A real nginx on the loopback interface. */
+public final class Nginx implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/nginx");
     private static final String CONFIG =
             """
@@ -30,16 +30,21 @@ final class Nginx implements AutoCloseable {
                 fastcgi_temp_path fastcgi;
                 uwsgi_temp_path uwsgi;
                 scgi_temp_path scgi;
-                upstream nodes { %s }
-                server {
-                    listen 127.0.0.1:%d;
-                    location / {
-                        proxy_pass http://nodes;
-                        proxy_http_version 1.1;
-                        proxy_set_header Host $http_host;
-                        proxy_connect_timeout 1s;
-                        proxy_read_timeout 4s;
-                    }
+                %s
+            }
+            """;
+
+    private static final String BALANCER =
+            """
+            upstream nodes { %s }
+            server {
+                listen 127.0.0.1:%d;
+                location / {
+                    proxy_pass http://nodes;
+                    proxy_http_version 1.1;
+                    proxy_set_header Host $http_host;
+                    proxy_connect_timeout 1s;
+                    proxy_read_timeout 4s;
                 }
             }
             """;
@@ -47,15 +52,34 @@ final class Nginx implements AutoCloseable {
     private final ServerProcess process;
     private final int port;
 
-    /** Starts it, or skips the test if it is not installed. */
-    Nginx(Path folder, int port, List<String> addresses) throws IOException {
-        assumeTrue(Files.isExecutable(PROGRAM), "needs " + PROGRAM);
-        this.port = port;
+    /** Starts a load balancer that gives each request four seconds. */
+    public static Nginx balancing(Path folder, int port, List<String> addresses)
+            throws IOException {
         String servers =
                 addresses.stream()
-                        .map(address -> "server " + address + " max_fails=0;")
+                        .map(each -> "server " + each + " max_fails=0;")
                         .collect(Collectors.joining(" "));
-        Files.writeString(folder.resolve("nginx.conf"), CONFIG.formatted(servers, port));
+        return new Nginx(folder, port, BALANCER.formatted(servers, port));
+    }
+
+    /** Starts a proxy for one node, with the settings of docs/http-api.md. */
+    public static Nginx asDocumented(Path folder, int port, String nodeUrl) throws IOException {
+        String page = Files.readString(Path.of("../docs/http-api.md"));
+        int start = page.indexOf("upstream raft_lock");
+        String settings =
+                page.substring(start, page.indexOf("```", start))
+                        .replaceAll(
+                                "server \\S+:7601", "server " + URI.create(nodeUrl).getAuthority())
+                        .replaceAll("listen \\S+;", "listen 127.0.0.1:" + port + ";");
+        return new Nginx(folder, port, settings);
+    }
+
+    /** Skips the test if nginx is not installed. */
+    private Nginx(Path folder, int port, String settings) throws IOException {
+        assumeTrue(Files.isExecutable(PROGRAM), "needs " + PROGRAM);
+        this.port = port;
+
+        Files.writeString(folder.resolve("nginx.conf"), CONFIG.formatted(settings));
         process =
                 new ServerProcess(
                         "nginx",
@@ -83,7 +107,7 @@ final class Nginx implements AutoCloseable {
         }
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port;
     }
 

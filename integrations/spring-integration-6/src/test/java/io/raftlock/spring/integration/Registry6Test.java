@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Registries of two programs that use one cluster. */
-class RaftLockRegistryTest {
+class Registry6Test {
     private static final Duration SHORT = Duration.ofSeconds(2);
 
     private static TestCluster cluster;
