@@ -35,7 +35,7 @@ class AsyncTaskTest extends SimulatedClient {
     void theLockIsHeldUntilTheStageOfTheTaskHasEnded() {
         CompletableFuture<String> result = begin();
         loop.advance(TTL.multipliedBy(3));
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(grants.get(0).token().value()).isPositive();
         stage.complete("done");
         assertThat(result).as("before the lock is free").isNotDone();
@@ -83,7 +83,7 @@ class AsyncTaskTest extends SimulatedClient {
     @Test
     void aLossDuringTheTaskFailsTheFutureUnlessTheTaskFails() {
         CompletableFuture<String> result = begin();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         stage.complete("done");
         loop.advance(ROUND_TRIP);
@@ -92,7 +92,7 @@ class AsyncTaskTest extends SimulatedClient {
         CompletableFuture<String> failing = new CompletableFuture<>();
         CompletableFuture<String> second = lock.runAsync(() -> failing);
         loop.advance(Duration.ofSeconds(1));
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         IOException failure = new IOException("half done");
         failing.completeExceptionally(failure);
@@ -106,15 +106,15 @@ class AsyncTaskTest extends SimulatedClient {
     @Test
     void cancellingTheFutureEndsTheWaitAndTheTaskNeverRuns() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<String> cancelled = begin();
         CompletableFuture<String> timedOut = begin();
-        assertThat(cluster.waiters("k")).isEqualTo(2);
+        assertThat(server.waiters("k")).isEqualTo(2);
         assertThat(cancelled.cancel(false)).isTrue();
         timedOut.completeExceptionally(new TimeoutException());
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.waiters("k")).isZero();
-        cluster.strangerUnlocks("k");
+        assertThat(server.waiters("k")).isZero();
+        server.strangerUnlocks("k");
         assertFree("after both have ended");
         assertThat(grants).isEmpty();
     }
@@ -135,7 +135,7 @@ class AsyncTaskTest extends SimulatedClient {
             loop.advance(ROUND_TRIP.dividedBy(10).multipliedBy(tenths));
             result.cancel(true);
             loop.advance(ROUND_TRIP.multipliedBy(3));
-            assertThat(cluster.isHeld("k")).isEqualTo(!grants.isEmpty());
+            assertThat(server.isHeld("k")).isEqualTo(!grants.isEmpty());
             assertThat(work).as("is the user's").isNotDone();
             work.complete("done");
             loop.advance(ROUND_TRIP);

@@ -24,24 +24,24 @@ class BlockingClientTest extends ThreadedClient {
 
     @Test
     void aTimedTryComesBackOnTimeAndLeavesNoWaiter() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         long start = System.nanoTime();
         assertThat(lock.tryLock(100, TimeUnit.MILLISECONDS)).isFalse();
         assertThat(System.nanoTime() - start)
                 .isBetween(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(3).toNanos());
-        awaitOnLoop(() -> cluster.waiters("k") == 0);
+        awaitOnLoop(() -> server.waiters("k") == 0);
     }
 
     @Test
     void aThreadMayTryAgainAtOnceAfterATimeout() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         for (int at = 0; at < 50; at++) {
             assertThat(lock.tryLock(3, TimeUnit.MILLISECONDS)).isFalse();
         }
-        onLoop(() -> cluster.strangerUnlocks("k"));
+        onLoop(() -> server.strangerUnlocks("k"));
         lock.lock();
         lock.unlock();
-        awaitOnLoop(() -> cluster.waiters("k") == 0 && !cluster.isHeld("k"));
+        awaitOnLoop(() -> server.waiters("k") == 0 && !server.isHeld("k"));
     }
 
     @Test
@@ -91,12 +91,12 @@ class BlockingClientTest extends ThreadedClient {
         CompletableFuture<LossReason> lost = grant.lost().toCompletableFuture();
         CompletableFuture<LockGrant> async = lock.acquireAsync();
         FutureTask<Boolean> waiting = inThread(() -> lock.tryLock(1, TimeUnit.DAYS));
-        awaitOnLoop(() -> cluster.waiters("k") == 2);
+        awaitOnLoop(() -> server.waiters("k") == 2);
         long start = System.nanoTime();
         client.close();
         client.close();
         assertThat(System.nanoTime() - start).isLessThan(Duration.ofSeconds(1).toNanos());
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         assertThat(failureOf(waiting)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(async::get).hasCauseInstanceOf(IllegalStateException.class);
         assertThat(lost.get()).isEqualTo(LossReason.CLIENT_CLOSED);

@@ -23,7 +23,7 @@ class CachedExclusionTest extends ThreadedClient {
     @ParameterizedTest
     @ValueSource(longs = {20_000, 60_000_000_000L})
     void usesNeverOverlapAndTheirTokensRise(long cacheNanos) throws Exception {
-        onLoop(() -> cluster.setSpareTokens(7));
+        onLoop(() -> cluster.spareTokens = 7);
         AcquireOptions options = AcquireOptions.defaults().cacheFor(Duration.ofNanos(cacheNanos));
         List<FutureTask<Void>> threads = new ArrayList<>();
         for (int seed = 0; seed < THREADS; seed++) {

@@ -93,7 +93,7 @@ class CachedLockTest extends CachingClient {
     }
 
     private FencingToken useUpTokens() {
-        cluster.setSpareTokens(1);
+        cluster.spareTokens = 1;
         cache();
         cluster.requestWaits = Request.RenewTokens.class::isInstance;
         LockGrant last = take();
@@ -114,7 +114,7 @@ class CachedLockTest extends CachingClient {
 
     static List<Response> uselessRenewals() {
         return List.of(
-                FakeLocks.refused(ErrorCode.DENIED),
+                ScriptedCluster.refused(ErrorCode.DENIED),
                 new Response.Granted(new Response.Grant(2, 1, 0), 0),
                 new Response.Granted(new Response.Grant(2, 1, 0, 2, 10), 0));
     }
@@ -134,7 +134,7 @@ class CachedLockTest extends CachingClient {
     void aCallThatWaitsForTokensGoesOnInTheNextSession() {
         useUpTokens();
         CompletableFuture<LockGrant> next = miss();
-        cluster.expire(session());
+        server.expire(session());
         assertThat(soon(next).isHeld()).isTrue();
         assertThat(isWithClient()).isTrue();
     }
@@ -161,7 +161,7 @@ class CachedLockTest extends CachingClient {
     void aUseIsLostWithItsSession() {
         cache();
         LockGrant use = take();
-        cluster.expire(session());
+        server.expire(session());
         assertThat(soon(use.lost().toCompletableFuture())).isEqualTo(LossReason.SESSION_EXPIRED);
         miss();
     }

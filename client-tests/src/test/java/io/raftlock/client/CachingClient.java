@@ -76,7 +76,7 @@ abstract class CachingClient extends SimulatedClient {
     }
 
     boolean isWithClient() {
-        return cluster.isHeldBy(session(), "k");
+        return server.isHeldBy(session(), "k");
     }
 
     Request.Acquire lastAcquire() {

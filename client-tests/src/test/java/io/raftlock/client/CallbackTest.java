@@ -29,7 +29,7 @@ class CallbackTest extends SimulatedClient {
                         seen.add(reason);
                     }
                 });
-        cluster.strangerLocks("x");
+        server.strangerLocks("x");
         client.lock("x")
                 .acquireAsync(
                         AcquireOptions.defaults()
@@ -38,7 +38,7 @@ class CallbackTest extends SimulatedClient {
                                             throw new IllegalStateException("thrown by a test");
                                         }));
         grant();
-        cluster.expire(client.sessionId().orElseThrow());
+        server.expire(client.sessionId().orElseThrow());
         loop.advance(ROUND_TRIP);
         assertThat(seen).containsExactly(LossReason.SESSION_EXPIRED);
         assertThat(grant().isHeld()).isTrue();
@@ -82,12 +82,12 @@ class CallbackTest extends SimulatedClient {
         client.addSessionListener(removed);
         client.addSessionListener(new Recorder(kept));
         grant();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         assertThat(told).as("added twice, told twice").hasSize(2);
         client.removeSessionListener(removed);
         grant();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         assertThat(told).hasSize(2);
         assertThat(kept).hasSize(2);
@@ -98,7 +98,7 @@ class CallbackTest extends SimulatedClient {
     void toRemoveAListenerThatWasNeverAddedDoesNothing() {
         client.removeSessionListener(new SessionListener() {});
         grant();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         assertThat(events).containsExactly("lost SESSION_EXPIRED");
     }
@@ -116,7 +116,7 @@ class CallbackTest extends SimulatedClient {
                 });
         for (int time = 0; time < 2; time++) {
             grant();
-            cluster.expire(session());
+            server.expire(session());
             loop.advance(ROUND_TRIP);
         }
         assertThat(told).hasSize(1);

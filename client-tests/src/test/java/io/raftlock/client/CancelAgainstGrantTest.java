@@ -31,7 +31,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
     @ValueSource(strings = {"TCRP", "TRCP", "TRPC", "RTCP", "RTPC", "RPTC"})
     void inEveryOrderAFutureOwnsTheLockOrIsNeitherHolderNorWaiter(String order) {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         long deadline = loop.nanoTime() + TIMEOUT.toNanos();
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(TIMEOUT);
         play(order, deadline, () -> assertThat(tried).as("ends on time").isDone());
@@ -46,7 +46,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
     @ValueSource(strings = {"TCRP", "TRCP", "TRPC", "RTCP", "RTPC", "RPTC"})
     void inEveryOrderAThreadOwnsTheLockOrIsNeitherHolderNorWaiter(String order) throws Exception {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         try (Caller thread = new Caller(loop)) {
             long deadline = loop.nanoTime() + TIMEOUT.toNanos();
             FutureTask<Boolean> tried =
@@ -69,11 +69,11 @@ class CancelAgainstGrantTest extends SimulatedClient {
         cluster.responseWaits = (response, push) -> push;
         cluster.requestWaits = Request.CancelAcquire.class::isInstance;
         loop.advance(ROUND_TRIP.multipliedBy(5));
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         for (char step : order.toCharArray()) {
             switch (step) {
                 case 'T' -> timeIsOver(deadline, whenTimeIsOver);
-                case 'R' -> cluster.strangerUnlocks("k");
+                case 'R' -> server.strangerUnlocks("k");
                 case 'P' -> cluster.letResponsesGo();
                 default -> cluster.letRequestsGo();
             }
@@ -95,22 +95,22 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     private void assertOwnsOrIsGone(String order, boolean owns) {
         assertThat(owns).as(order).isEqualTo(order.equals("RPTC"));
-        assertThat(cluster.isHeldBy(session(), "k")).as(order).isEqualTo(owns);
-        assertThat(cluster.waiters("k")).as(order).isZero();
+        assertThat(server.isHeldBy(session(), "k")).as(order).isEqualTo(owns);
+        assertThat(server.waiters("k")).as(order).isZero();
         assertThat(cluster.count(Request.CancelAcquire.class)).as(order).isEqualTo(owns ? 0 : 1);
     }
 
     @Test
     void withoutALeaderATryEndsOnTimeAndItsCancelIsRetriedUntilItIsAcknowledged() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(TIMEOUT);
         loop.advance(ROUND_TRIP.multipliedBy(5));
         cluster.elect(-1);
         assertThat(timeUntilDone(tried, TTL)).isLessThanOrEqualTo(TIMEOUT);
         assertThat(valueOf(tried)).isEmpty();
         loop.advance(Duration.ofSeconds(3));
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         // The first answers are lost with their connections.
         int[] lost = {3};
         cluster.responseArrives =
@@ -128,14 +128,14 @@ class CancelAgainstGrantTest extends SimulatedClient {
         assertThat(cancels.stream().map(Request.CancelAcquire::number).distinct()).hasSize(1);
         loop.advance(PERIOD.multipliedBy(5));
         assertThat(cluster.received(Request.CancelAcquire.class)).hasSameSizeAs(cancels);
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         assertFree("after the cancel");
     }
 
     @Test
     void aThreadThatTriesAgainWhileItsLastTryIsTakenBackIsNotRefused() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.requestWaits = Request.CancelAcquire.class::isInstance;
         try (Caller thread = new Caller(loop)) {
             FutureTask<Boolean> first = thread.start(() -> lock.tryLock(5, TimeUnit.MILLISECONDS));
@@ -143,10 +143,10 @@ class CancelAgainstGrantTest extends SimulatedClient {
             assertThat(thread.finishNow(first)).isFalse();
             FutureTask<Boolean> second = thread.start(() -> lock.tryLock(1, TimeUnit.DAYS));
             loop.advance(Duration.ofMillis(300));
-            assertThat(cluster.waiters("k")).as("the first, not taken back yet").isEqualTo(1);
+            assertThat(server.waiters("k")).as("the first, not taken back yet").isEqualTo(1);
             cluster.letRequestsGo();
             loop.advance(TTL);
-            cluster.strangerUnlocks("k");
+            server.strangerUnlocks("k");
             assertThat(thread.finish(second)).isTrue();
             thread.run(lock::unlock);
         } catch (Exception failed) {
@@ -157,79 +157,79 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     @Test
     void aTimedOutWaitIsTakenBackAndReportedOnTime() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future =
                 lock.tryAcquireAsync(Duration.ofMillis(100));
         loop.advance(Duration.ofMillis(99));
         assertThat(future).isNotDone();
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         loop.advance(Duration.ofMillis(1));
         assertThat(valueOf(future)).isEmpty();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
     }
 
     @Test
     void aGrantThatComesAfterTheTimeoutIsGivenBack() {
         grant().releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future =
                 lock.tryAcquireAsync(Duration.ofMillis(100));
         loop.advance(Duration.ofMillis(99).plusNanos(500_000));
-        cluster.strangerUnlocks("k");
-        assertThat(cluster.isHeld("k")).isTrue();
+        server.strangerUnlocks("k");
+        assertThat(server.isHeld("k")).isTrue();
         loop.advance(Duration.ofMillis(1));
         assertThat(valueOf(future)).isEmpty();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
     void aGrantThatComesBeforeTheTimeoutCounts() {
         grant().releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future =
                 lock.tryAcquireAsync(Duration.ofMillis(100));
         loop.advance(Duration.ofMillis(98).plusNanos(500_000));
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofMillis(10));
         assertThat(valueOf(future)).isPresent();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         loop.advance(Duration.ofSeconds(5));
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
     }
 
     @Test
     void aCancelIsRetriedUntilItIsAcknowledged() {
         grant().releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.requestArrives = request -> !(request instanceof Request.CancelAcquire);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofMillis(10));
         assertThat(future.cancel(true)).isTrue();
         loop.advance(Duration.ofMillis(500));
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         cluster.requestArrives = request -> true;
         cluster.cutConnections();
         loop.advance(Duration.ofMillis(300));
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
         assertThat(cluster.count(Request.Acquire.class)).isEqualTo(2);
     }
 
     @Test
     void aThreadWhoseCancelIsPutOffForLongGetsTheLockAfterwards() throws Exception {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         try (Caller thread = new Caller(loop)) {
             tryWhileCancelsArePutOff(thread);
             FutureTask<?> waits = thread.start(Executors.callable(lock::lock));
             loop.advance(Duration.ofMinutes(1));
             assertThat(waits.isDone()).isFalse();
             cluster.answersInstead = request -> null;
-            cluster.strangerUnlocks("k");
+            server.strangerUnlocks("k");
             loop.advance(Duration.ofSeconds(2));
             thread.finishNow(waits);
             assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
@@ -241,7 +241,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
     @Test
     void aLateAnswerUnderTheFirstNumberIsNotTakenForThatOfTheSecond() throws Exception {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         try (Caller thread = new Caller(loop)) {
             tryWhileCancelsArePutOff(thread);
             cluster.responseWaits = (response, push) -> isAlreadyHeld(response);
@@ -258,11 +258,11 @@ class CancelAgainstGrantTest extends SimulatedClient {
                 loop.advance(Duration.ofSeconds(1));
             }
             assertThat(cluster.connects).hasSize(connects);
-            assertThat(cluster.waiters("k")).isEqualTo(1);
+            assertThat(server.waiters("k")).isEqualTo(1);
             cluster.letResponsesGo();
             loop.advance(Duration.ofSeconds(1));
-            assertThat(cluster.waiters("k")).isEqualTo(1);
-            cluster.strangerUnlocks("k");
+            assertThat(server.waiters("k")).isEqualTo(1);
+            server.strangerUnlocks("k");
             loop.advance(ROUND_TRIP);
             thread.finishNow(waits);
             assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
@@ -287,7 +287,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
     @Test
     void acquiresThatAreGivenUpWhileNobodyAnswersLeaveRoomForOthers() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.fallSilent();
         List<CompletableFuture<LockGrant>> futures =
                 Stream.generate(lock::acquireAsync).limit(5_000).toList();
@@ -299,8 +299,8 @@ class CancelAgainstGrantTest extends SimulatedClient {
         cluster.speakAgain();
         cluster.cutConnections();
         loop.advance(Duration.ofSeconds(1));
-        assertThat(cluster.waiters("k")).isZero();
-        cluster.strangerUnlocks("k");
+        assertThat(server.waiters("k")).isZero();
+        server.strangerUnlocks("k");
         assertThat(grant().isHeld()).isTrue();
     }
 
@@ -316,7 +316,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
         cluster.requestArrives = request -> true;
         cluster.cutConnections();
         loop.advance(Duration.ofSeconds(5));
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         assertThat(grant().isHeld()).isTrue();
     }
 
@@ -329,17 +329,17 @@ class CancelAgainstGrantTest extends SimulatedClient {
         cluster.restart(0);
         cluster.elect(0);
         loop.advance(Duration.ofSeconds(5));
-        assertThat(cluster.sessions).isNotEmpty();
+        assertThat(server.sessions()).isNotEmpty();
         assertThat(cluster.count(Request.Acquire.class)).isZero();
     }
 
     @Test
     void aFutureThatTheUserTimesOutGivesTheLockBack() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofMillis(200));
         future.completeExceptionally(new IllegalStateException("the user's own reason"));
         loop.advance(Duration.ofMillis(10));
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
     }
 }

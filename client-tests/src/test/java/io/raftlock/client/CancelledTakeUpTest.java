@@ -29,7 +29,7 @@ class CancelledTakeUpTest extends SimulatedClient {
         cluster.responseArrives = (response, push) -> !(response instanceof Response.Granted);
         takeUp = thread.start(() -> client.takeUp(detached));
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
     }
 
     @AfterEach
@@ -81,6 +81,7 @@ class CancelledTakeUpTest extends SimulatedClient {
         thread.tick();
         assertThat(again).isNotDone();
         cluster.answersInstead = request -> null;
-        thread.finish(again);
+        cluster.responseArrives = (response, push) -> true;
+        assertThat(thread.finish(again)).as("the cancel has restored the reservation").isPresent();
     }
 }

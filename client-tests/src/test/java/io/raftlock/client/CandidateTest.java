@@ -36,7 +36,7 @@ class CandidateTest extends ThreadedClient {
 
     private boolean isHeld() {
         try {
-            return onLoop(() -> cluster.isHeld("scheduler"));
+            return onLoop(() -> server.isHeld("scheduler"));
         } catch (Exception failed) {
             throw new AssertionError(failed);
         }

@@ -59,7 +59,7 @@ class ClientPageTest extends ThreadedClient {
 
     private boolean isHeld(String name) {
         try {
-            return onLoop(() -> cluster.isHeld(name));
+            return onLoop(() -> cluster.server.isHeld(name));
         } catch (Exception failed) {
             throw new AssertionError(failed);
         }

@@ -14,7 +14,7 @@ class ClosedClientTest extends SimulatedClient {
 
     @Test
     void aClosedClientIsForgottenWhateverWasToComeLater() {
-        cluster.strangerLocks("taken");
+        server.strangerLocks("taken");
         WeakReference<SessionListener> closed = new WeakReference<>(listenerOfClosed());
         loop.advance(TTL);
         for (int collections = 0; collections < 200 && closed.get() != null; collections++) {

@@ -57,7 +57,7 @@ class ClosingTest extends SimulatedClient {
     @Test
     void waitingAndLaterAcquiresFailAtOnce() throws Exception {
         LockGrant held = grant();
-        cluster.strangerLocks("taken");
+        server.strangerLocks("taken");
         CompletableFuture<LockGrant> waits = client.lock("taken").acquireAsync();
         loop.advance(ROUND_TRIP);
         FutureTask<Boolean> closing = startClosing(LONGEST);
@@ -65,7 +65,7 @@ class ClosingTest extends SimulatedClient {
         loop.advance(ROUND_TRIP);
         assertThat(failureOf(waits)).isExactlyInstanceOf(IllegalStateException.class);
         assertThat(failureOf(late)).isExactlyInstanceOf(IllegalStateException.class);
-        assertThat(cluster.waiters("taken")).isZero();
+        assertThat(server.waiters("taken")).isZero();
         assertThat(held.isHeld()).isTrue();
         held.releaseAsync();
         closer.finish(closing);

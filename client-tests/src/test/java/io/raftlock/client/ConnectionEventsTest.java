@@ -108,7 +108,7 @@ class ConnectionEventsTest extends SimulatedClient {
     @Test
     void aClientWithoutASessionNoticesThatItsConnectionBreaks() {
         grant();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         events.clear();
         cluster.killAll();

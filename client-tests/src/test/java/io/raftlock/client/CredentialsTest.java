@@ -78,10 +78,13 @@ class CredentialsTest extends SimulatedClient {
 
     @Test
     void aClusterThatHasLostItsUsersCausesOneWarning() {
+        server.addUser("billing", "old");
         grant(billing.lock("k"));
         assertThat(log.lines()).isEmpty();
 
-        cluster.caller = "anyone";
+        cluster.wipe();
+        loop.advance(Duration.ofSeconds(1));
+        grant(billing.lock("k"));
         for (int cut = 0; cut < 3; cut++) {
             cluster.cutConnections();
             loop.advance(Duration.ofSeconds(2));
@@ -94,7 +97,7 @@ class CredentialsTest extends SimulatedClient {
 
     @Test
     void aClientWithoutCredentialsDoesNotAskForItsUser() {
-        cluster.caller = "anyone";
+
         grant();
         assertThat(cluster.count(Request.DescribeCaller.class)).isZero();
     }
@@ -102,7 +105,7 @@ class CredentialsTest extends SimulatedClient {
     @Test
     void aNodeThatCannotTellCausesNoWarning() {
         cluster.version = 1;
-        cluster.caller = "anyone";
+
         grant(billing.lock("k"));
         assertThat(log.lines()).isEmpty();
     }

@@ -18,12 +18,12 @@ class DescribeTest extends ThreadedClient {
     @Test
     void whoeverAsksIsToldWhoHoldsALockAndNeedsNoSession() throws Exception {
         assertThat(client.describe("k")).isEmpty();
-        onLoop(() -> cluster.strangerLocks("k"));
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         LockInfo held = client.describe("k").orElseThrow();
         assertThat(held.name()).isEqualTo("k");
         assertThat(held.metadata()).isEqualTo("stranger");
-        assertThat(held.clientName()).isEqualTo("fake");
+        assertThat(held.clientName()).isEqualTo("stranger");
         assertThat(held.waiters()).isEqualTo(1);
         assertThat(client.sessionId()).isEmpty();
         assertThat(onLoop(() -> cluster.count(Request.OpenSession.class))).isZero();
@@ -48,7 +48,7 @@ class DescribeTest extends ThreadedClient {
 
     @Test
     void aQuestionOutlivesTheLeaderThatWasAsked() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         onLoop(() -> cluster.requestArrives = request -> !(request instanceof Request.Describe));
         FutureTask<Optional<LockInfo>> answer = inThread(() -> client.describe("k"));
         awaitOnLoop(() -> cluster.sent > 1);
@@ -69,7 +69,7 @@ class DescribeTest extends ThreadedClient {
                         cluster.answersInstead =
                                 request ->
                                         request instanceof Request.Describe && ++asked[0] < 3
-                                                ? FakeLocks.refused(ErrorCode.BUSY)
+                                                ? ScriptedCluster.refused(ErrorCode.BUSY)
                                                 : null);
         assertThat(client.describe("k")).isEmpty();
         assertThat(asked[0]).isGreaterThanOrEqualTo(3);
@@ -82,11 +82,11 @@ class DescribeTest extends ThreadedClient {
                         cluster.answersInstead =
                                 request ->
                                         request instanceof Request.Describe
-                                                ? FakeLocks.refused(ErrorCode.MALFORMED)
+                                                ? ScriptedCluster.refused(ErrorCode.MALFORMED)
                                                 : null);
         assertThatThrownBy(() -> client.describe("k"))
                 .isInstanceOf(LockRefusedException.class)
-                .hasMessageContaining("says the fake cluster");
+                .hasMessageContaining("says the script");
         assertThatThrownBy(() -> client.describe(""))
                 .isInstanceOf(LockRefusedException.class)
                 .hasMessageContaining("name");

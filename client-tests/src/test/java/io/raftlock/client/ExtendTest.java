@@ -65,10 +65,10 @@ class ExtendTest extends SimulatedClient {
         grant.lost().thenAccept(lost::add);
         loop.advance(Duration.ofMillis(150));
         assertThat(grant.isHeld()).isFalse();
-        assertThat(cluster.isHeld("k")).as("the client is first").isTrue();
+        assertThat(server.isHeld("k")).as("the client is first").isTrue();
         assertThat(lost).containsExactly(LossReason.MAX_HOLD_REACHED);
         loop.advance(Duration.ofMillis(150));
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
@@ -79,8 +79,8 @@ class ExtendTest extends SimulatedClient {
         caller.finish(extend(grant, SHORT));
         loop.advance(SHORT);
         assertThat(grant.isHeld()).isFalse();
-        loop.advance(ROUND_TRIP.multipliedBy(20));
-        assertThat(cluster.isHeld("k")).isFalse();
+        loop.advance(TICK.plus(ROUND_TRIP));
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
@@ -144,7 +144,7 @@ class ExtendTest extends SimulatedClient {
         LockGrant grant = grantFor(LONG);
         List<LossReason> lost = new ArrayList<>();
         grant.lost().thenAccept(lost::add);
-        cluster.strangerUnlocks("k");
+        forceReleaseUnnoticed();
         FutureTask<Void> extending = extend(grant, LONG);
         loop.advance(ROUND_TRIP);
         assertLost(extending, LossReason.NO_LONGER_HELD);

@@ -259,7 +259,7 @@ class FencingRecipesTest extends ThreadedClient {
         Holder second = new Holder(7);
         FutureTask<Void> firstDeposit = start(recipe, first);
         first.hasRead.get();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         awaitOnLoop(() -> client.sessionState() == SessionState.LOST);
 
         FutureTask<Void> secondDeposit = start(recipe, second);

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 
 import io.raftlock.client.internal.hold.Hold;
-import io.raftlock.protocol.EndReason;
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
-import java.util.List;
 
 /** Locks that an operator frees. */
 class ForcedReleaseTest extends CachingClient {
@@ -27,21 +24,9 @@ class ForcedReleaseTest extends CachingClient {
         return soon(lock.acquireAsync(UNCACHED));
     }
 
-    private Response.Recall recall(Duration grace, String reason) {
-        return new Response.Recall(lastAcquire().number(), 0, grace.toMillis(), reason);
-    }
-
     private void force() {
-        cluster.push(session(), recall(GRACE, "job hangs"));
+        server.forceRelease("k", GRACE, "job hangs");
         loop.advance(ROUND_TRIP.multipliedBy(2));
-    }
-
-    private void keepAlivesSay(List<Long> gone, List<Response.Recall> recalled) {
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.KeepAlive
-                                ? new Response.KeptAlive(1_000, List.of(), gone, recalled)
-                                : null;
     }
 
     private static void assertForced(LockGrant grant) {
@@ -76,8 +61,11 @@ class ForcedReleaseTest extends CachingClient {
     @Test
     void aPushThatWasLongOnItsWayIsCorrected() {
         LockGrant grant = plainGrant();
-        keepAlivesSay(List.of(), List.of(recall(Duration.ofMillis(100), "")));
-        force();
+        cluster.responseWaits = (response, push) -> push;
+        server.forceRelease("k", Duration.ofMillis(900), "");
+        loop.advance(Duration.ofMillis(800));
+        cluster.letResponsesGo();
+        loop.advance(ROUND_TRIP.multipliedBy(2));
         assertThat(grant.remaining()).isPositive().isLessThan(Duration.ofMillis(100));
     }
 
@@ -93,32 +81,20 @@ class ForcedReleaseTest extends CachingClient {
     @Test
     void anExtensionThatTheClusterHasCappedIsNotTrustedThoughTheRecallWasLost() throws Exception {
         LockGrant grant = plainGrant();
-        long clockMillis = cluster.clockMillis();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.ExtendHold extend
-                                ? new Response.Granted(
-                                        new Response.Grant(
-                                                extend.number(),
-                                                extend.token(),
-                                                clockMillis + GRACE.toMillis()),
-                                        clockMillis)
-                                : null;
+        cluster.responseArrives = (response, push) -> !push;
+        force();
         thread.run(() -> grant.extend(Duration.ofHours(1)));
-        assertThat(grant.remaining()).isLessThanOrEqualTo(GRACE);
-        loop.advance(GRACE);
+        assertThat(grant.remaining()).isLessThan(GRACE.plus(TIME_TO_STOP));
+        loop.advance(grant.remaining());
         assertThat(grant.isHeld()).isFalse();
+        assertThat(isWithClient()).as("the client stops first").isTrue();
     }
 
     @Test
     void aHoldThatMayNoLongerBeDetachedIsReleased() throws Exception {
         LockGrant grant = soon(lock.acquireAsync());
         force();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.DetachHold
-                                ? new Response.Refused(ErrorCode.NOT_HOLDER, "")
-                                : null;
+
         thread.run(
                 () ->
                         assertThatThrownBy(() -> grant.detach(TTL))
@@ -138,16 +114,16 @@ class ForcedReleaseTest extends CachingClient {
     @Test
     void theEndIsPushed() {
         LockGrant grant = plainGrant();
-        cluster.push(
-                session(), new Response.HoldEnded(lastAcquire().number(), 0, EndReason.FORCED));
-        loop.advance(ROUND_TRIP);
+        cluster.responseArrives = (response, push) -> !(response instanceof Response.Recall);
+        server.forceRelease("k", Duration.ZERO, "");
+        loop.advance(TIME_TO_STOP.plus(TICK.multipliedBy(2)));
         assertForced(grant);
     }
 
     @Test
     void aMissedEndComesWithTheNextKeepAlive() {
         LockGrant grant = plainGrant();
-        keepAlivesSay(List.of(lastAcquire().number()), List.of());
+        forceReleaseUnnoticed();
         loop.advance(PERIOD.plus(ROUND_TRIP));
         assertForced(grant);
     }

@@ -54,7 +54,7 @@ class ForgottenHoldTest extends SimulatedClient {
                 .contains("\"worker-7\"", "\"k\"", "until its client is closed");
         loop.advance(TTL.multipliedBy(2));
         assertThat(warnings()).hasSize(1);
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
         collectUntil(() -> thread.refersTo(null));
     }
 
@@ -80,7 +80,7 @@ class ForgottenHoldTest extends SimulatedClient {
                 .contains("\"k\"", "token " + token, "until its client is closed");
         loop.advance(TTL.multipliedBy(2));
         assertThat(warnings()).hasSize(1);
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
     }
 
     @Test
@@ -93,7 +93,7 @@ class ForgottenHoldTest extends SimulatedClient {
         collectUntil(() -> released.refersTo(null));
         loop.advance(PERIOD);
         inThreadThatEnds("late", lock::lock);
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         LockGrant ofTheNextSession = grant();
         loop.advance(PERIOD);

@@ -61,13 +61,13 @@ class FutureCancelTest extends SimulatedClient {
                     "seed %d, round %d: after %s, contended %s, way %d"
                             .formatted(seed, round, moment, contended, way);
             if (contended) {
-                cluster.strangerLocks("k");
+                server.strangerLocks("k");
             }
             CompletableFuture<LockGrant> future = lock.acquireAsync();
             CompletableFuture<?> ended = derived.of(future);
             if (contended) {
                 loop.advance(ROUND_TRIP);
-                cluster.strangerUnlocks("k");
+                server.strangerUnlocks("k");
             }
             loop.advance(moment);
             if (!end(ended, way) && derived == Derived.ITSELF) {
@@ -81,17 +81,17 @@ class FutureCancelTest extends SimulatedClient {
 
     @Test
     void aWaitEndsWithTheStageThatWasMadeOfIt() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(TTL);
         CompletableFuture<String> work = future.thenApply(grant -> "work");
         CompletableFuture<String> triedWork = tried.thenApply(grant -> "work");
         loop.advance(Duration.ofSeconds(1));
-        assertThat(cluster.waiters("k")).isEqualTo(2);
+        assertThat(server.waiters("k")).isEqualTo(2);
         work.cancel(true);
         triedWork.completeExceptionally(new TimeoutException());
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
         assertThat(future).isCancelled();
         assertThat(tried).isCancelled();
     }
@@ -111,11 +111,11 @@ class FutureCancelTest extends SimulatedClient {
 
     @Test
     void aCopyMayBeEndedByWhomItWasHandedTo() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         future.copy().cancel(true);
         future.thenAccept(grant -> {}).copy().cancel(true);
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofSeconds(1));
         assertThat(valueOf(future).isHeld()).isTrue();
     }
@@ -128,6 +128,6 @@ class FutureCancelTest extends SimulatedClient {
         same.cancel(true);
         loop.advance(PERIOD);
         assertThat(valueOf(future).isHeld()).isTrue();
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
     }
 }

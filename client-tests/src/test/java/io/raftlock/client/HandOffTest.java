@@ -25,7 +25,7 @@ class HandOffTest extends SimulatedClient {
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.GRANTED;
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(future).isNotDone();
         cluster.responseArrives = (response, push) -> true;
         cluster.kill(0);
@@ -40,30 +40,30 @@ class HandOffTest extends SimulatedClient {
         assertThat(numbers).containsExactly(1L, 3L, 3L);
         grant.releaseAsync();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
     void aWaiterWhoseAnswerIsLostKeepsItsOnePlaceInTheQueue() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         List<QueuePosition> places = new ArrayList<>();
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.QUEUED;
         CompletableFuture<LockGrant> first =
                 lock.acquireAsync(AcquireOptions.defaults().onProgress(places::add));
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.responseArrives = (response, push) -> true;
         cluster.kill(0);
         cluster.elect(1);
         loop.advance(Duration.ofSeconds(3));
         assertThat(places).containsExactly(new QueuePosition(1));
-        assertThat(cluster.waiters("k")).isEqualTo(2);
-        cluster.strangerUnlocks("k");
+        assertThat(server.waiters("k")).isEqualTo(2);
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         valueOf(first).releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         assertFree("after the second stranger");
     }
 
@@ -72,7 +72,7 @@ class HandOffTest extends SimulatedClient {
     void anAcquireThatIsGivenUpAfterItsAnswerWasLostLeavesNothing(boolean contended) {
         openSession();
         if (contended) {
-            cluster.strangerLocks("k");
+            server.strangerLocks("k");
         }
         cluster.responseArrives = (response, push) -> false;
         CompletableFuture<LockGrant> future = lock.acquireAsync();
@@ -80,26 +80,26 @@ class HandOffTest extends SimulatedClient {
         cluster.kill(0);
         future.cancel(true);
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         cluster.responseArrives = (response, push) -> true;
         cluster.elect(1);
         loop.advance(Duration.ofSeconds(3));
         assertThat(cluster.count(Request.CancelAcquire.class)).isPositive();
         if (contended) {
-            assertThat(cluster.waiters("k")).isZero();
-            cluster.strangerUnlocks("k");
+            assertThat(server.waiters("k")).isZero();
+            server.strangerUnlocks("k");
         }
         assertFree("after the cancel");
     }
 
     @Test
     void aGrantMayBePushedBeforeTheAnswerAndAgainAfterIt() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         // The answer "queued" is held back: the grant comes first, the answer after it.
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.QUEUED;
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofMillis(300));
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         LockGrant grant = valueOf(future);
         assertThat(grant.isHeld()).isTrue();
@@ -112,22 +112,22 @@ class HandOffTest extends SimulatedClient {
 
     @Test
     void aLostPushIsMadeUpForByAKeepAlive() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofSeconds(1).plus(TTL.dividedBy(6)));
         assertThat(valueOf(future).isHeld()).isTrue();
     }
 
     @Test
     void aPushThatIsLostWithItsConnectionIsMadeUpForAtOnce() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         cluster.cutConnections();
         loop.advance(Duration.ofMillis(300));
         assertThat(valueOf(future).isHeld()).isTrue();
@@ -135,7 +135,7 @@ class HandOffTest extends SimulatedClient {
 
     @Test
     void manyWaitersAreAskedAfterInTurn() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         List<CompletableFuture<LockGrant>> waiting = new ArrayList<>();
         for (int at = 0; at < 5_000; at++) {
             CompletableFuture<LockGrant> future = lock.acquireAsync();
@@ -143,7 +143,7 @@ class HandOffTest extends SimulatedClient {
             waiting.add(future);
         }
         loop.advance(Duration.ofSeconds(2));
-        assertThat(cluster.waiters("k")).isEqualTo(5_000);
+        assertThat(server.waiters("k")).isEqualTo(5_000);
         cluster.received.clear();
         loop.advance(TTL.dividedBy(6).multipliedBy(3));
         assertThat(cluster.received)
@@ -158,18 +158,18 @@ class HandOffTest extends SimulatedClient {
                                         request -> ((Request.KeepAlive) request).pending().stream())
                                 .distinct())
                 .hasSize(5_000);
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofSeconds(30));
         assertThat(waiting).allMatch(CompletableFuture::isDone);
     }
 
     @Test
     void aPushThatTheDyingLeaderDidNotSendIsMadeUpForByTheNext() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         cluster.kill(0);
         cluster.responseArrives = (response, push) -> true;
         cluster.elect(2);
@@ -180,13 +180,13 @@ class HandOffTest extends SimulatedClient {
     @Test
     void aPushThatMeetsAClientBetweenTwoNodesIsMadeUpForOnTheNext() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(ROUND_TRIP);
         cluster.cutConnections();
         loop.advance(ROUND_TRIP.dividedBy(2));
         // Before it has connected again: the push goes nowhere.
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         cluster.elect(2);
         assertThat(timeUntilDone(future, PERIOD_IN_QUEUE)).isLessThan(PERIOD_IN_QUEUE);
         assertThat(valueOf(future).isHeld()).isTrue();

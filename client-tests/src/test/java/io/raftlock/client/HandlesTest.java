@@ -45,7 +45,7 @@ class HandlesTest extends ThreadedClient {
                 .doesNotContainAnyElementsOf(handles(client, "b"));
         assertThat(client.lockSet("a", "b")).isEqualTo(client.lockSet("b", "a"));
         NettyLoop otherLoop = new NettyLoop(new IoThreads(1));
-        Platform platform = TestPlatform.of(otherLoop, new FakeCluster(otherLoop, 0), 2);
+        Platform platform = TestPlatform.of(otherLoop, new ScriptedCluster(otherLoop, 0), 2);
         try (RaftLockClient other = builder().endpoints(cluster.endpoints()).build(platform)) {
             assertThat(handles).doesNotContainAnyElementsOf(handles(other, "a"));
         }
@@ -92,7 +92,7 @@ class HandlesTest extends ThreadedClient {
     void closingALostGrantWarnsOnce() throws Exception {
         lock.acquire().close();
         LockGrant grant = lock.acquire();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         awaitOnLoop(() -> grant.remaining().equals(Duration.ZERO));
         grant.close();
         grant.close();

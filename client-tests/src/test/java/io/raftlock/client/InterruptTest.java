@@ -100,7 +100,7 @@ class InterruptTest extends SimulatedClient {
 
     private End play(Round round) throws Exception {
         if (round.contended) {
-            cluster.strangerLocks("k");
+            server.strangerLocks("k");
         }
         if (round.form == Form.UNLOCK) {
             thread.run(lock::lock);
@@ -114,7 +114,7 @@ class InterruptTest extends SimulatedClient {
             thread.settle();
         }
         if (round.contended && round.moment.compareTo(Moment.AFTER_IT_IS_APPLIED) < 0) {
-            cluster.strangerUnlocks("k");
+            server.strangerUnlocks("k");
         }
         return thread.finish(call);
     }
@@ -156,9 +156,9 @@ class InterruptTest extends SimulatedClient {
         loop.advance(ONE_WAY);
         if (round.contended) {
             loop.advance(ONE_WAY);
-            cluster.strangerUnlocks("k");
+            server.strangerUnlocks("k");
         }
-        assertThat(cluster.isHeldBy(session(), "k")).as(why).isEqualTo(round.form != Form.UNLOCK);
+        assertThat(server.isHeldBy(session(), "k")).as(why).isEqualTo(round.form != Form.UNLOCK);
     }
 
     private End make(Form form, boolean interruptFirst) {

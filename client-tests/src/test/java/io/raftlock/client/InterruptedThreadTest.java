@@ -19,7 +19,7 @@ class InterruptedThreadTest extends ThreadedClient {
 
     @Test
     void anInterruptEndsAnInterruptibleWaitWhichThenOwnsNothing() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         CountDownLatch running = new CountDownLatch(1);
         Thread[] waiter = new Thread[1];
         FutureTask<Boolean> waiting =
@@ -35,25 +35,25 @@ class InterruptedThreadTest extends ThreadedClient {
                             }
                         });
         running.await();
-        awaitOnLoop(() -> cluster.waiters("k") == 1);
+        awaitOnLoop(() -> server.waiters("k") == 1);
         waiter[0].interrupt();
         waiter[0].interrupt();
         assertThat(waiting.get()).as("the flag is cleared").isFalse();
-        awaitOnLoop(() -> cluster.waiters("k") == 0);
-        onLoop(() -> cluster.strangerUnlocks("k"));
+        awaitOnLoop(() -> server.waiters("k") == 0);
+        onLoop(() -> server.strangerUnlocks("k"));
         assertThat(lock.tryLock(2, TimeUnit.SECONDS)).isTrue();
         lock.unlock();
     }
 
     @Test
     void anInterruptDoesNotEndLockAndIsNotForgotten() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         Thread.currentThread().interrupt();
         FutureTask<Boolean> freed =
                 inThread(
                         () -> {
-                            awaitOnLoop(() -> cluster.waiters("k") == 1);
-                            onLoop(() -> cluster.strangerUnlocks("k"));
+                            awaitOnLoop(() -> server.waiters("k") == 1);
+                            onLoop(() -> server.strangerUnlocks("k"));
                             return true;
                         });
         lock.lock();
@@ -61,7 +61,7 @@ class InterruptedThreadTest extends ThreadedClient {
         lock.unlock();
         assertThat(Thread.interrupted()).as("unlock leaves the flag alone").isTrue();
         assertThat(freed.get()).isTrue();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test
@@ -112,21 +112,21 @@ class InterruptedThreadTest extends ThreadedClient {
             assertThat(lock.tryLock(2, TimeUnit.SECONDS)).isTrue();
             lock.unlock();
         }
-        awaitOnLoop(() -> cluster.waiters("k") == 0 && !cluster.isHeld("k"));
+        awaitOnLoop(() -> server.waiters("k") == 0 && !server.isHeld("k"));
     }
 
     @Test
     void aFutureOrAStageOfItThatTimesOutLeavesNoWaiter() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         CompletableFuture<Void> stage = lock.acquireAsync().thenCompose(LockGrant::releaseAsync);
-        awaitOnLoop(() -> cluster.waiters("k") == 2);
+        awaitOnLoop(() -> server.waiters("k") == 2);
         future.orTimeout(5, TimeUnit.MILLISECONDS);
         stage.orTimeout(5, TimeUnit.MILLISECONDS);
         assertThatThrownBy(future::get).hasCauseInstanceOf(TimeoutException.class);
         assertThatThrownBy(stage::get).hasCauseInstanceOf(TimeoutException.class);
-        awaitOnLoop(() -> cluster.waiters("k") == 0);
-        onLoop(() -> cluster.strangerUnlocks("k"));
+        awaitOnLoop(() -> server.waiters("k") == 0);
+        onLoop(() -> server.strangerUnlocks("k"));
         assertThat(lock.tryLock()).isTrue();
         lock.unlock();
     }

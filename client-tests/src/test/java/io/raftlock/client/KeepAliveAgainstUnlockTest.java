@@ -48,11 +48,11 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
         assertThat(holds).isEqualTo(2 * ROUNDS);
         assertThat(early).as("holds that ended early, seed %d", seed).isZero();
         assertThat(events).noneMatch(event -> event.startsWith("lost"));
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         close(mine);
         close(rival);
         assertNothingIsSent();
-        assertThat(cluster.sessions).isEmpty();
+        assertThat(server.sessions()).isEmpty();
     }
 
     private CompletableFuture<Void> lockAndUnlock(DistributedLock contended, Random random, int n) {
@@ -95,10 +95,10 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
                 thread.run(lock::unlock);
                 loop.advance(TTL.multipliedBy(3));
                 assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
-                assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+                assertThat(server.isHeldBy(session(), "k")).isTrue();
                 thread.run(lock::unlock);
                 assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-                assertThat(cluster.isHeld("k")).isFalse();
+                assertThat(server.isHeld("k")).isFalse();
             }
         }
     }
@@ -106,11 +106,11 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
     @Test
     void aLateAnswerToAKeepAliveThatAskedForAnOldWaitChangesNothing() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> first = lock.acquireAsync();
         loop.advance(ROUND_TRIP);
         cluster.responseWaits = (response, push) -> response.kind() == Response.Kind.KEPT_ALIVE;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(PERIOD);
         // The answers that wait say that the first acquire holds the lock.
         valueOf(first).releaseAsync();
@@ -119,7 +119,7 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
         cluster.letResponsesGo();
         loop.advance(TTL);
         assertThat(second.isHeld()).isTrue();
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
         second.releaseAsync();
         loop.advance(ROUND_TRIP);
         assertFree("after the second");
@@ -150,6 +150,6 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
         close(client);
         assertThat(grant.isHeld()).isFalse();
         assertNothingIsSent();
-        assertThat(cluster.sessions).isEmpty();
+        assertThat(server.sessions()).isEmpty();
     }
 }

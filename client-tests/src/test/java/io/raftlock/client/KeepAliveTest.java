@@ -28,7 +28,7 @@ class KeepAliveTest extends SimulatedClient {
         grant.lost().thenAccept(lost::add);
         cluster.fallSilent();
         long cut = loop.nanoTime();
-        long lastSign = cluster.sessions.values().iterator().next().lastSeenNanos;
+        long lastSign = cluster.lastArrivalNanos;
         loop.advance(Duration.ofSeconds(6));
         assertThat(client.sessionState()).isEqualTo(SessionState.SUSPECT);
         assertThat(events).hasSize(1).first().asString().startsWith("suspect");
@@ -43,7 +43,7 @@ class KeepAliveTest extends SimulatedClient {
         loop.advance(Duration.ofNanos(1));
         assertThat(grant.isHeld()).isFalse();
         assertThat(grant.remaining()).isZero();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(lost).containsExactly(LossReason.LEASE_RAN_OUT);
         loop.advance(Duration.ofSeconds(30));
         assertThat(lost).hasSize(1);
@@ -101,14 +101,14 @@ class KeepAliveTest extends SimulatedClient {
         RaftLockClient patient =
                 build(builder().sessionTtl(Duration.ofSeconds(ttlSeconds)), ttlSeconds);
         grant(patient.lock("mine"));
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         // The keep-alive after next is the first that is sent while somebody waits.
         loop.advance(Duration.ofSeconds(11));
         CompletableFuture<LockGrant> waits = patient.lock("k").acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         cluster.nodes.get(0).silent = true;
         cluster.elect(1);
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         assertThat(timeUntilDone(waits, Duration.ofMinutes(1))).isLessThan(Duration.ofSeconds(8));
         assertThat(valueOf(waits).isHeld()).isTrue();
     }
@@ -133,12 +133,12 @@ class KeepAliveTest extends SimulatedClient {
             loop.advance(Duration.ofMillis(1));
         }
         loop.advance(Duration.ofMillis(1));
-        assertThat(cluster.isHeldBy(session, "k")).as("the cluster waits longer").isTrue();
+        assertThat(server.isHeldBy(session, "k")).as("the cluster waits longer").isTrue();
         assertThat(when).containsOnlyKeys("suspect", "lost");
         assertNear(when.get("suspect") - sent, ttl.dividedBy(3));
         assertNear(when.get("lost") - sent, ttl.minus(margin));
         loop.advance(ttl);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     private SessionListener noting(Map<String, Long> when) {
@@ -169,7 +169,7 @@ class KeepAliveTest extends SimulatedClient {
         loop.advance(TTL.multipliedBy(100));
         assertThat(count[0]).isGreaterThan(500);
         assertThat(grant.isHeld()).isTrue();
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
         assertThat(events).noneMatch(event -> event.startsWith("lost"));
     }
 
@@ -238,7 +238,7 @@ class KeepAliveTest extends SimulatedClient {
         RaftLockClient counted = build(builder().sessionTtl(ttl), ttlSeconds);
         grant(counted.lock("mine"));
         assertThat(keepAlivesIn(ttl.multipliedBy(10))).isBetween(10 * alone - 1, 10 * alone + 1);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waits = counted.lock("k").acquireAsync();
         assertThat(keepAlivesIn(ttl.multipliedBy(10)))
                 .isBetween(10 * waiting - 1, 10 * waiting + 1);

@@ -47,8 +47,8 @@ class KindsTest extends SimulatedClient {
             assertThat(grant.lockNames()).isEqualTo(set.names()).containsExactly("a", "b");
             caller.run(grant::release);
         }
-        assertThat(cluster.isHeld("a")).isFalse();
-        assertThat(cluster.isHeld("b")).isFalse();
+        assertThat(server.isHeld("a")).isFalse();
+        assertThat(server.isHeld("b")).isFalse();
         assertThatIllegalArgumentException().isThrownBy(client::lockSet);
     }
 
@@ -107,7 +107,7 @@ class KindsTest extends SimulatedClient {
         try (Caller caller = new Caller(loop)) {
             DetachedHold detached = caller.call(() -> checkOut.detach(HOUR));
             assertThat(checkOut.isHeld()).isFalse();
-            assertThat(cluster.isHeld("k")).isTrue();
+            assertThat(server.isHeld("k")).isTrue();
             String text = detached.toText();
             assertThat(detached.toString()).doesNotContain(text.split(":")[1]);
             RaftLockClient other = newClient(2);
@@ -117,7 +117,7 @@ class KindsTest extends SimulatedClient {
             assertThat(checkIn.token()).isGreaterThan(checkOut.token());
             assertThat(caller.call(() -> other.takeUp(same))).isEmpty();
             caller.run(checkIn::release);
-            assertThat(cluster.isHeld("k")).isFalse();
+            assertThat(server.isHeld("k")).isFalse();
             assertThatThrownBy(() -> caller.run(() -> checkOut.detach(HOUR)))
                     .hasCauseInstanceOf(IllegalMonitorStateException.class);
         }
@@ -139,7 +139,7 @@ class KindsTest extends SimulatedClient {
                     .hasCauseInstanceOf(LockRefusedException.class);
         }
         loop.advance(MOMENT);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
@@ -199,7 +199,7 @@ class KindsTest extends SimulatedClient {
                                 return true;
                             });
             loop.advance(MOMENT);
-            cluster.expire(client.sessionId().orElseThrow());
+            server.expire(client.sessionId().orElseThrow());
             for (int i = 0; i < 3; i++) {
                 loop.advance(MOMENT);
                 caller.settle();
@@ -221,7 +221,7 @@ class KindsTest extends SimulatedClient {
         try (Caller caller = new Caller(loop)) {
             FutureTask<Boolean> waiting = caller.start(() -> latch.await(HOUR));
             loop.advance(HOUR.dividedBy(2));
-            cluster.expire(client.sessionId().orElseThrow());
+            server.expire(client.sessionId().orElseThrow());
             loop.advance(MOMENT);
             caller.settle();
             loop.advance(HOUR.dividedBy(2));

@@ -83,7 +83,7 @@ class LeaderElectionTest extends SimulatedClient {
         assertThat(first.campaign.token()).contains(first.tokens.get(0));
         assertThat(second.events).isEmpty();
         assertThat(second.campaign.isLeader()).isFalse();
-        first.whenRevoked = () -> assertThat(cluster.waiters("k")).isEqualTo(1);
+        first.whenRevoked = () -> assertThat(server.waiters("k")).isEqualTo(1);
         CompletableFuture<Void> resigned = first.campaign.resignAsync();
         run(STEP.multipliedBy(5));
         assertThat(resigned).isCompleted();
@@ -98,10 +98,7 @@ class LeaderElectionTest extends SimulatedClient {
     void aLeaderStepsDownAtOnceWhenAnOperatorFreesItsLock() throws Exception {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
-        Request.Acquire won = cluster.received(Request.Acquire.class).get(0);
-        cluster.push(
-                won.session(),
-                new Response.Recall(won.number(), first.tokens.get(0).value(), TTL.toMillis(), ""));
+        server.forceRelease("k", TTL, "");
         run(STEP.multipliedBy(5));
         assertThat(first.events).containsExactly("elected", "revoked");
         assertThat(second.events).containsExactly("elected");
@@ -118,7 +115,7 @@ class LeaderElectionTest extends SimulatedClient {
             assertThat(loop.nanoTime() - longest).isNegative();
             run(STEP);
         }
-        assertThat(cluster.isHeldBy(second.client.sessionId().orElseThrow(), "k")).isFalse();
+        assertThat(server.isHeldBy(second.client.sessionId().orElseThrow(), "k")).isFalse();
         run(Duration.ofSeconds(1));
         assertThat(second.events).containsExactly("elected");
         cutOff(Set.of());
@@ -133,18 +130,18 @@ class LeaderElectionTest extends SimulatedClient {
     void aWaitingCandidateThatResignsLeavesTheQueue() throws Exception {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         CompletableFuture<Void> resigned = second.campaign.resignAsync();
         run(STEP.multipliedBy(5));
         assertThat(resigned).isCompleted();
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
         assertThat(second.events).isEmpty();
         assertThat(first.leads).isTrue();
     }
 
     @Test
     void aListenerCanResignAndMayThrow() throws Exception {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
         first.whenElected = first.campaign::resign;
@@ -157,7 +154,7 @@ class LeaderElectionTest extends SimulatedClient {
                 () -> {
                     throw new IllegalStateException("thrown by a test");
                 };
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         run(Duration.ofMillis(200));
         assertThat(first.events).containsExactly("elected", "revoked");
         assertThat(second.events).containsExactly("elected");
@@ -189,7 +186,7 @@ class LeaderElectionTest extends SimulatedClient {
         assertThat(failing.campaign.isLeader()).isFalse();
         assertThat(candidate().leads).isTrue();
         run(Duration.ofSeconds(1));
-        assertThat(cluster.waiters("k")).as("campaigns again").isOne();
+        assertThat(server.waiters("k")).as("campaigns again").isOne();
     }
 
     @Test

@@ -31,7 +31,7 @@ class LeaderSearchTest extends SimulatedClient {
             assertThat(future).isNotDone();
             cluster.elect(elected);
             cluster.connects.clear();
-            cluster.nodes.forEach(FakeCluster.Node::nameLeader);
+            cluster.nodes.forEach(ScriptedCluster.Node::nameLeader);
             assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(30));
             LockGrant grant = valueOf(future);
             assertThat(grant.isHeld()).isTrue();
@@ -55,7 +55,7 @@ class LeaderSearchTest extends SimulatedClient {
     @Test
     void aNodeThatIsLearntIsUsed() {
         Address late = new Address("10.0.0.9", 9);
-        FakeCluster.Node node = cluster.new Node(late);
+        ScriptedCluster.Node node = cluster.new Node(late);
         cluster.nodes.add(node);
         cluster.elect(3);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
@@ -87,7 +87,7 @@ class LeaderSearchTest extends SimulatedClient {
         loop.advance(Duration.ofMillis(2_500));
         assertThat(valueOf(other).isHeld()).isTrue();
         assertThat(grant.isHeld()).isTrue();
-        assertThat(cluster.sessions).hasSize(1);
+        assertThat(server.sessions()).hasSize(1);
         assertThat(client.sessionState()).isEqualTo(SessionState.ACTIVE);
     }
 
@@ -102,7 +102,7 @@ class LeaderSearchTest extends SimulatedClient {
         }
         loop.advance(TTL.multipliedBy(3));
         assertThat(grant.isHeld()).isTrue();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(client.sessionState()).isEqualTo(SessionState.ACTIVE);
     }
 
@@ -185,7 +185,7 @@ class LeaderSearchTest extends SimulatedClient {
     @ValueSource(longs = {310, 450, 700})
     void aClusterThatIsFarAwayIsFoundAndServes(long oneWayMillis) {
         Duration oneWay = Duration.ofMillis(oneWayMillis);
-        FakeCluster far = new FakeCluster(loop, oneWay.toNanos());
+        ScriptedCluster far = new ScriptedCluster(loop, oneWay.toNanos());
         far.elect(2);
         RaftLockClient client =
                 builder()
@@ -203,7 +203,7 @@ class LeaderSearchTest extends SimulatedClient {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodesThatDoNotAnswerDoNotHoldUpTheSearch(boolean connect) {
-        for (FakeCluster.Node node : cluster.nodes.subList(0, 2)) {
+        for (ScriptedCluster.Node node : cluster.nodes.subList(0, 2)) {
             node.silent = connect;
             node.unreachable = !connect;
         }

@@ -52,7 +52,7 @@ class LeftoversTest {
     /** Makes a client, and has it start each kind of thread that it has. */
     private void useLocks() {
         NettyLoop loop = new NettyLoop(new IoThreads(1));
-        FutureTask<FakeCluster> cluster = new FutureTask<>(() -> new FakeCluster(loop, 0));
+        FutureTask<ScriptedCluster> cluster = new FutureTask<>(() -> new ScriptedCluster(loop, 0));
         loop.execute(cluster);
         try {
             client =

@@ -27,6 +27,7 @@ class LifetimeTest extends SimulatedClient {
 
     @Test
     void anOldClusterRefusesThemClearly() throws Exception {
+        cluster.version = 2;
         DistributedLatch latch = client.latch("l", 2);
         DistributedSemaphore semaphore = client.semaphore("s", 1);
         try (Caller thread = new Caller(loop)) {

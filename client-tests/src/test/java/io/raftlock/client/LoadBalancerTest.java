@@ -55,7 +55,7 @@ class LoadBalancerTest extends SimulatedClient {
             return cluster.connect(cluster.nodes.get(pick.getAsInt()).address, listener);
         }
         return switch (members) {
-            case DROPPED -> cluster.new FakeConnection(listener);
+            case DROPPED -> cluster.new Wire(listener);
             case REFUSED -> cluster.connect(NOBODY, listener);
             case REACHABLE -> cluster.connect(address, listener);
             case SLOW -> new SlowConnection(address, listener);
@@ -100,7 +100,7 @@ class LoadBalancerTest extends SimulatedClient {
         while (cluster.nodes.size() < nodes) {
             cluster.add("10.0.1." + cluster.nodes.size() + ":7401");
         }
-        cluster.setMembers(cluster.endpoints());
+        server.setMembers(cluster.endpoints());
     }
 
     /** Returns the grants of new clients, which have learnt the members meanwhile. */
@@ -116,7 +116,7 @@ class LoadBalancerTest extends SimulatedClient {
     private void elect(int node) {
         cluster.nodes.forEach(each -> each.hint = null);
         cluster.elect(node);
-        cluster.nodes.forEach(FakeCluster.Node::nameLeader);
+        cluster.nodes.forEach(ScriptedCluster.Node::nameLeader);
     }
 
     /** The followers go on naming the leader, as they do until they miss it. */

@@ -61,7 +61,7 @@ class LocalHoldsTest extends SimulatedClient {
             CompletableFuture<LockGrant> real = lock.acquireAsync();
             loop.advance(Duration.ofSeconds(1));
             assertThat(real).isNotDone();
-            assertThat(cluster.isHeld("k")).isFalse();
+            assertThat(server.isHeld("k")).isFalse();
             b.run(lock::unlock);
             loop.advance(Duration.ofSeconds(1));
             assertThat(valueOf(real).token().value()).isPositive();

@@ -16,7 +16,7 @@ class LockedTaskTest extends ThreadedClient {
 
     private void loseSession() {
         try {
-            onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+            onLoop(() -> server.expire(client.sessionId().orElseThrow()));
             awaitOnLoop(() -> client.sessionState() == SessionState.LOST);
         } catch (Exception failed) {
             throw new AssertionError(failed);
@@ -29,7 +29,7 @@ class LockedTaskTest extends ThreadedClient {
         assertThat(token).isPositive();
         lock.run(() -> assertThat(lock.holdCount()).isEqualTo(1));
         assertThat(lock.holdCount()).isZero();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test
@@ -43,7 +43,7 @@ class LockedTaskTest extends ThreadedClient {
                                         }))
                 .isSameAs(failure)
                 .hasNoSuppressedExceptions();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test
@@ -69,7 +69,7 @@ class LockedTaskTest extends ThreadedClient {
     void aThreadsHoldEndsAtItsMaxHold() throws Exception {
         lock.lockWith(SHORT);
         assertThat(lock.remaining()).isLessThanOrEqualTo(Duration.ofMillis(200));
-        awaitOnLoop(() -> !cluster.isHeld("k"));
+        awaitOnLoop(() -> !server.isHeld("k"));
         assertThat(lock.tryAcquire(Duration.ZERO)).isPresent();
         assertThatThrownBy(lock::unlock)
                 .isInstanceOfSatisfying(
@@ -84,7 +84,7 @@ class LockedTaskTest extends ThreadedClient {
         while (lock.isHeldByCurrentThread()) {
             LockSupport.parkNanos(1_000_000);
         }
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         assertThat(lock.tryLock(Duration.ofMillis(10), SHORT)).isFalse();
     }
 }

@@ -21,8 +21,10 @@ class LongWaitTest extends SimulatedClient {
 
     @Test
     void oneWarningNamesTheLockTheTimeThePlaceAndTheHolder() {
-        cluster.strangerLocks("k");
-        cluster.strangerLocks("k");
+        // The time 0 of the cluster's clock stands for "unknown".
+        loop.advance(ROUND_TRIP);
+        server.strangerLocks("k");
+        server.strangerLocks("k");
         lock.acquireAsync();
         loop.advance(THRESHOLD);
         assertThat(log.lines()).isEmpty();
@@ -32,7 +34,7 @@ class LongWaitTest extends SimulatedClient {
                 .asString()
                 .matches(
                         "still waiting for the lock \"k\" after 3[01] s, at place 2 of 2; held for"
-                                + " 3[01] s by \"fake\" on host, pid 1");
+                                + " 3[01] s by \"stranger\" on host, pid 1");
         loop.advance(THRESHOLD.multipliedBy(3));
         assertThat(log.lines()).hasSize(1);
     }
@@ -52,19 +54,19 @@ class LongWaitTest extends SimulatedClient {
     @Test
     void nodesOfTheFirstVersionNameTheHolderToo() {
         cluster.version = 1;
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         lock.acquireAsync();
         loop.advance(THRESHOLD.plus(PERIOD_IN_QUEUE));
         assertThat(log.lines())
                 .singleElement()
                 .asString()
-                .contains("\"k\"", "held by \"fake\" on host, pid 1");
+                .contains("\"k\"", "held by \"stranger\" on host, pid 1");
     }
 
     @Test
     void theProgramSetsWhatIsLong() {
         RaftLockClient hasty = build(builder().longWaitThreshold(Duration.ofSeconds(5)), 3);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         hasty.lock("k").acquireAsync();
         loop.advance(Duration.ofSeconds(7));
         assertThat(log.lines()).hasSize(1);
@@ -73,7 +75,7 @@ class LongWaitTest extends SimulatedClient {
     @Test
     void manyWaitsForOneLockAreOneWarningAndThoseForManyLocksComeInTurn() {
         for (int at = 0; at < 25; at++) {
-            cluster.strangerLocks("lock-" + at);
+            server.strangerLocks("lock-" + at);
             client.lock("lock-" + at).acquireAsync();
             client.lock("lock-" + at).acquireAsync();
         }
@@ -83,10 +85,10 @@ class LongWaitTest extends SimulatedClient {
 
     @Test
     void nobodyIsWarnedOfCandidatesLatchesAndWaitsThatEnd() throws Exception {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> ends = lock.acquireAsync();
         loop.advance(THRESHOLD.minusSeconds(1));
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         assertThat(valueOf(ends).isHeld()).isTrue();
         try (SimulatedCandidate candidate =
@@ -96,7 +98,7 @@ class LongWaitTest extends SimulatedClient {
                     thread.start(() -> client.latch("latch", 1).await(THRESHOLD.multipliedBy(2)));
             loop.advance(THRESHOLD.multipliedBy(2));
             assertThat(thread.finish(waits)).isFalse();
-            assertThat(cluster.waiters("k")).isOne();
+            assertThat(server.waiters("k")).isOne();
             candidate.campaign.startResigning();
         }
         assertThat(log.lines()).isEmpty();

@@ -33,12 +33,12 @@ class LostHoldTest extends SimulatedClient {
         assertThat(valueOf(next).isHeld()).isTrue();
         assertThat(client.sessionId().orElseThrow().toString()).isNotEqualTo(first);
         assertThat(cluster.count(Request.CloseSession.class)).isPositive();
-        assertThat(cluster.sessions).hasSize(1);
+        assertThat(server.sessions()).hasSize(1);
     }
 
     @Test
     void whoWaitsWhenTheSessionIsLostIsTold() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waiting = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         cluster.fallSilent();
@@ -52,26 +52,26 @@ class LostHoldTest extends SimulatedClient {
 
     @Test
     void aGrantThatArrivesAfterTheEndOfTheSessionIsNone() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waiting = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         SessionId old = session();
         cluster.responseWaits = (response, push) -> true;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeldBy(old, "k")).as("granted, and nobody knows").isTrue();
+        assertThat(server.isHeldBy(old, "k")).as("granted, and nobody knows").isTrue();
         loop.advance(TTL);
         cluster.letResponsesGo();
         loop.advance(Duration.ofSeconds(3));
         assertThat(failureOf(waiting)).isInstanceOf(SessionExpiredException.class);
-        assertThat(cluster.isHeldBy(old, "k")).isFalse();
+        assertThat(server.isHeldBy(old, "k")).isFalse();
         assertFree("after the grant that came too late");
     }
 
     @Test
     void aGrantToTheSessionBeforeIsNotTakenForOneOfTheNewSession() {
-        cluster.strangerLocks("k");
-        cluster.strangerLocks("other");
+        server.strangerLocks("k");
+        server.strangerLocks("other");
         CompletableFuture<LockGrant> first = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         SessionId old = session();
@@ -82,12 +82,12 @@ class LostHoldTest extends SimulatedClient {
         cluster.responseArrives = (response, push) -> true;
         CompletableFuture<LockGrant> next = client.lock("other").acquireAsync();
         loop.advance(Duration.ofSeconds(1));
-        assertThat(cluster.waiters("other")).isEqualTo(1);
-        cluster.strangerUnlocks("k");
+        assertThat(server.waiters("other")).isEqualTo(1);
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeldBy(old, "k")).as("the cluster does not know yet").isTrue();
+        assertThat(server.isHeldBy(old, "k")).as("the cluster does not know yet").isTrue();
         assertThat(next).isNotDone();
-        cluster.strangerUnlocks("other");
+        server.strangerUnlocks("other");
         loop.advance(ROUND_TRIP);
         assertThat(valueOf(next).isHeld()).isTrue();
     }
@@ -110,7 +110,7 @@ class LostHoldTest extends SimulatedClient {
     @Test
     void theClusterMayEndTheSession() {
         LockGrant grant = grant();
-        cluster.expire(client.sessionId().orElseThrow());
+        server.expire(client.sessionId().orElseThrow());
         loop.advance(ROUND_TRIP);
         assertThat(grant.isHeld()).isFalse();
         assertThat(events).containsExactly("lost SESSION_EXPIRED");
@@ -121,7 +121,6 @@ class LostHoldTest extends SimulatedClient {
     void aClusterThatWasWipedKnowsTheSessionNoMore() {
         LockGrant grant = grant();
         cluster.wipe();
-        cluster.cutConnections();
         loop.advance(Duration.ofSeconds(1));
         assertThat(grant.isHeld()).isFalse();
         assertThat(events).containsExactly("lost SESSION_EXPIRED");
@@ -134,7 +133,7 @@ class LostHoldTest extends SimulatedClient {
             thread.run(lock::lock);
             FencingToken first = thread.call(lock::fencingToken);
             SessionId old = session();
-            long lastSign = cluster.sessions.get(old).lastSeenNanos;
+            long lastSign = cluster.lastArrivalNanos;
             cluster.fallSilent();
             loop.advance(ttlByTheClient().minusNanos(loop.nanoTime() - lastSign + 3_000_000));
             assertThat(thread.call(lock::holdCount)).isEqualTo(2);
@@ -143,20 +142,20 @@ class LostHoldTest extends SimulatedClient {
             assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
             assertThat(thread.call(lock::holdCount)).isZero();
             assertThat(cluster.received).as("no packet was needed").hasSize(heard);
-            assertThat(cluster.isHeldBy(old, "k")).as("the cluster waits longer").isTrue();
+            assertThat(server.isHeldBy(old, "k")).as("the cluster waits longer").isTrue();
             loop.advance(TTL);
-            cluster.strangerLocks("k");
+            server.strangerLocks("k");
             cluster.speakAgain();
             assertLost(thread.start(Executors.callable(lock::unlock)));
             FutureTask<Object> again = thread.start(Executors.callable(lock::lock));
             loop.advance(TTL);
             assertThat(again.isDone()).as("it waits behind the other owner").isFalse();
-            assertThat(cluster.waiters("k")).isEqualTo(1);
-            cluster.strangerUnlocks("k");
+            assertThat(server.waiters("k")).isEqualTo(1);
+            server.strangerUnlocks("k");
             thread.finish(again);
             assertThat(thread.call(lock::holdCount)).isEqualTo(1);
             assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
-            assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+            assertThat(server.isHeldBy(session(), "k")).isTrue();
             thread.run(lock::unlock);
             assertLost(thread.start(Executors.callable(lock::unlock)));
             assertThatThrownBy(() -> thread.run(lock::unlock))
@@ -189,7 +188,7 @@ class LostHoldTest extends SimulatedClient {
             assertThat(again.isDone()).isFalse();
             thread.finish(again);
             assertThat(thread.call(lock::holdCount)).isEqualTo(1);
-            assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+            assertThat(server.isHeldBy(session(), "k")).isTrue();
         }
     }
 
@@ -197,11 +196,10 @@ class LostHoldTest extends SimulatedClient {
     void afterAWipeTheOldSessionIsNeverOpenedAgainThoughItsIdIsInUse() {
         LockGrant grant = grant();
         SessionId old = session();
-        SessionSecret secret = cluster.sessions.get(old).secret;
+        SessionSecret secret = server.session(old).secret();
         cluster.received.clear();
         cluster.requestWaits = Request.Attach.class::isInstance;
         cluster.wipe();
-        cluster.cutConnections();
         RaftLockClient stranger = newClient(4);
         LockGrant strangers = grant(stranger.lock("k"));
         assertThat(stranger.sessionId()).as("ids start again").contains(old);
@@ -212,7 +210,7 @@ class LostHoldTest extends SimulatedClient {
         assertThat(grant.isHeld()).isFalse();
         assertThat(events).contains("lost SESSION_EXPIRED");
         assertThat(strangers.isHeld()).isTrue();
-        assertThat(cluster.isHeldBy(old, "k")).isTrue();
+        assertThat(server.isHeldBy(old, "k")).isTrue();
         assertThat(next).as("it waits for the stranger").isNotDone();
         assertThat(session()).isNotEqualTo(old);
         assertThat(cluster.received(Request.OpenSession.class))
@@ -231,7 +229,7 @@ class LostHoldTest extends SimulatedClient {
         client.lock("other").acquireAsync();
         grant.releaseAsync();
         loop.advance(Duration.ofSeconds(1));
-        cluster.expire(old);
+        server.expire(old);
         loop.advance(ROUND_TRIP);
         cluster.received.clear();
         cluster.answersInstead = request -> null;

@@ -31,10 +31,10 @@ class MaxHoldTest extends SimulatedClient {
         assertThat(grant.isHeld()).isTrue();
         loop.advance(Duration.ofMillis(40));
         assertThat(grant.isHeld()).isFalse();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(lost).containsExactly(LossReason.MAX_HOLD_REACHED);
         loop.advance(Duration.ofSeconds(1));
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         assertThat(lost).hasSize(1);
         CompletableFuture<Void> release = grant.releaseAsync();
         loop.settle();
@@ -47,11 +47,11 @@ class MaxHoldTest extends SimulatedClient {
 
     @Test
     void aPushedGrantsMaxHoldCountsFromTheGrantNotFromTheRequest() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future =
                 lock.acquireAsync(AcquireOptions.defaults().maxHold(Duration.ofSeconds(4)));
         loop.advance(Duration.ofSeconds(60));
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         LockGrant grant = valueOf(future);
         assertThat(grant.remaining()).isBetween(Duration.ofMillis(3_900), Duration.ofMillis(3_961));
@@ -75,12 +75,12 @@ class MaxHoldTest extends SimulatedClient {
 
     @Test
     void anAcquireWhoseHoldIsOverBeforeItsPushIsMadeUpForIsLost() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future =
                 lock.acquireAsync(AcquireOptions.defaults().maxHold(Duration.ofMillis(100)));
         loop.advance(Duration.ofSeconds(1));
         cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofSeconds(3));
         assertThat(failureOf(future)).isInstanceOf(LockLostException.class);
     }
@@ -93,22 +93,20 @@ class MaxHoldTest extends SimulatedClient {
         CompletableFuture<LockGrant> acquired = client.lock("a").acquireAsync(options);
         CompletableFuture<Optional<LockGrant>> tried =
                 client.lock("b").tryAcquireAsync(TTL, options);
-        loop.advance(Duration.ofMillis(299));
-        // The cluster's time stands still without a leader: there both are still held.
-        cluster.elect(-1);
-        loop.advance(Duration.ofMillis(200));
+        // The client allows for clock drift, so its 300 ms are over before the cluster's.
+        loop.advance(Duration.ofMillis(298));
         cluster.letResponsesGo();
-        cluster.elect(0);
-        loop.advance(ROUND_TRIP);
+        loop.advance(ROUND_TRIP.dividedBy(2));
+        assertThat(server.isHeld("a")).isTrue();
         assertThat(failureOf(acquired))
                 .isInstanceOfSatisfying(
                         LockLostException.class,
                         lost -> assertThat(lost.reason()).isEqualTo(LossReason.MAX_HOLD_REACHED));
         assertThat(valueOf(tried)).isEmpty();
-        loop.advance(ROUND_TRIP);
+        loop.advance(ROUND_TRIP.dividedBy(2));
         assertThat(cluster.count(Request.CancelAcquire.class)).isEqualTo(2);
-        assertThat(cluster.isHeld("a")).isFalse();
-        assertThat(cluster.isHeld("b")).isFalse();
+        assertThat(server.isHeld("a")).isFalse();
+        assertThat(server.isHeld("b")).isFalse();
     }
 
     @Test

@@ -46,12 +46,12 @@ class MetricsTest extends SimulatedClient {
     void aHoldIsCountedAndTimedFromTheCallToTheRelease() {
         assertThat(gauge("connected")).isZero();
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waits = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(4));
         assertThat(gauge("waiting")).isOne();
         assertThat(gauge("connected")).isOne();
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(Duration.ofSeconds(3));
         assertThat(gauge("waiting")).isZero();
         assertThat(gauge("held")).isOne();
@@ -67,7 +67,7 @@ class MetricsTest extends SimulatedClient {
 
     @Test
     void everyOutcomeOfAnAcquireIsToldApart() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         lock.tryAcquireAsync(Duration.ofSeconds(1));
         lock.acquireAsync().cancel(false);
         client.readWriteLock("k").readLock().acquireAsync();
@@ -85,7 +85,7 @@ class MetricsTest extends SimulatedClient {
 
     @Test
     void threadsAreCountedLikeGrants() throws Exception {
-        cluster.strangerLocks("taken");
+        server.strangerLocks("taken");
         try (Caller thread = new Caller(loop)) {
             thread.run(lock::lock);
             thread.run(lock::lock);
@@ -131,7 +131,7 @@ class MetricsTest extends SimulatedClient {
         cluster.answersInstead =
                 request ->
                         request instanceof Request.Release
-                                ? FakeLocks.refused(ErrorCode.NOT_HOLDER)
+                                ? ScriptedCluster.refused(ErrorCode.NOT_HOLDER)
                                 : null;
         grant.releaseAsync();
         loop.advance(ROUND_TRIP);

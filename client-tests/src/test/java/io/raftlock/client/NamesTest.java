@@ -37,7 +37,7 @@ class NamesTest extends SimulatedClient {
         LockGrant grant = grant(named);
         assertThat(named.name()).isEqualTo(name);
         assertThat(grant.lockName()).isEqualTo(name);
-        assertThat(cluster.isHeld(name)).isTrue();
+        assertThat(server.isHeld(name)).isTrue();
         List<Request.Acquire> asked = cluster.received(Request.Acquire.class);
         assertThat(asked.get(asked.size() - 1).lock().name().value()).isEqualTo(name);
     }

@@ -53,7 +53,7 @@ class PingTest extends ThreadedClient {
     @Test
     void theClusterAnswersAClientThatHasLostItsSession() throws Exception {
         LockGrant held = lock.acquire();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         held.lost().toCompletableFuture().join();
         assertThat(client.ping(LONG)).isPositive();
         assertThat(client.sessionState()).isEqualTo(SessionState.LOST);

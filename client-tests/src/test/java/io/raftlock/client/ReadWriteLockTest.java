@@ -96,7 +96,7 @@ class ReadWriteLockTest extends SimulatedClient {
         valueOf(first).releaseAsync();
         loop.advance(MOMENT);
         assertThat(valueOf(second).isHeld()).as("holds with equal tokens are two").isTrue();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
     }
 
     @Test
@@ -152,7 +152,7 @@ class ReadWriteLockTest extends SimulatedClient {
     void aLossConcernsBothLocksOfAThread() throws Exception {
         caller.run(write::lock);
         caller.run(read::lock);
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(MOMENT);
         for (DistributedLock each : new DistributedLock[] {read, write}) {
             assertThatThrownBy(() -> caller.run(each::unlock))
@@ -164,7 +164,7 @@ class ReadWriteLockTest extends SimulatedClient {
     @Test
     void aWriterThatHasLostTheLockIsToldWhenItWantsToRead() throws Exception {
         caller.run(write::lock);
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(MOMENT);
         assertThatThrownBy(() -> caller.run(read::lock))
                 .cause()

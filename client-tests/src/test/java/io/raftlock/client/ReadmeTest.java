@@ -69,7 +69,7 @@ class ReadmeTest extends ThreadedClient {
         }
         assertThat(done).containsExactly("work", "work", "work", "work", "work", "work", "store");
         for (String name : List.of("orders/42", "customers#42", "prices", "printers", "report")) {
-            assertThat(onLoop(() -> cluster.isHeld(name))).as(name).isFalse();
+            assertThat(onLoop(() -> server.isHeld(name))).as(name).isFalse();
         }
     }
 

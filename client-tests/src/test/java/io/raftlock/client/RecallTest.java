@@ -18,7 +18,7 @@ class RecallTest extends CachingClient {
     @Test
     void anUnusedLockGoesBackAtOnce() {
         cache();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         loop.advance(ROUND_TRIP);
         assertThat(isWithClient()).isFalse();
         assertThat(cluster.count(Request.InUse.class)).isZero();
@@ -29,8 +29,11 @@ class RecallTest extends CachingClient {
     void aLockInUseGoesBackWhenThatUseEnds() {
         cache();
         LockGrant use = take();
-        cluster.strangerLocks("k");
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
+        server.strangerLocks("k");
+        loop.advance(ROUND_TRIP);
+        assertThat(cluster.count(Request.InUse.class)).as("one recall for all who wait").isOne();
+        cluster.push(session(), new Response.Recall(lastAcquire().number(), 0, 0, ""));
         loop.advance(ROUND_TRIP);
         assertThat(cluster.count(Request.InUse.class)).isEqualTo(2);
         loop.advance(TTL);
@@ -46,7 +49,7 @@ class RecallTest extends CachingClient {
     void aLostRecallComesWithTheNextKeepAlive() {
         cache();
         cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         loop.advance(PERIOD);
         assertThat(isWithClient()).isFalse();
     }
@@ -55,7 +58,7 @@ class RecallTest extends CachingClient {
     void aNewLeaderGetsTheLockBack() {
         cache();
         cluster.kill(0);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.elect(1);
         loop.advance(Duration.ofSeconds(1));
         assertThat(isWithClient()).isFalse();
@@ -67,7 +70,7 @@ class RecallTest extends CachingClient {
         cluster.responseWaits = (response, push) -> response instanceof Response.Granted;
         CompletableFuture<LockGrant> first = miss();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         loop.advance(ROUND_TRIP);
         cluster.letResponsesGo();
         soon(soon(first).releaseAsync());

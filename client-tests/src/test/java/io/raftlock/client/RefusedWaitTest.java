@@ -53,7 +53,7 @@ class RefusedWaitTest extends SimulatedClient {
                 request -> {
                     if (request instanceof Request.KeepAlive) {
                         return new Response.KeptAlive(
-                                cluster.clockMillis(), List.of(), gone, List.of());
+                                server.clockMillis(), List.of(), gone, List.of());
                     }
                     return request instanceof Request.Acquire ? why : null;
                 };
@@ -124,7 +124,7 @@ class RefusedWaitTest extends SimulatedClient {
 
     @Test
     void aWaiterForALockLearnsOfAMissedRefusalByAskingAgain() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waiter = lock.acquireAsync();
         loop.advance(ROUND_TRIP);
         loseThePush(new Response.Refused(ErrorCode.DEADLOCK, "a cycle"));

@@ -54,7 +54,7 @@ class RelockTest extends SimulatedClient {
         thread.run(named(first)::lock);
         force();
         assertThat(thread.call(named(first)::isHeldByCurrentThread)).isFalse();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         thread.run(named(second)::lock);
         thread.run(named(second)::unlock);
         assertFree("nothing is left of the first hold");
@@ -63,10 +63,10 @@ class RelockTest extends SimulatedClient {
     @Test
     void aThreadWaitsItsTurnAfterItsMaxHold() throws Exception {
         thread.run(() -> lock.lockWith(TEN_MINUTES));
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         loop.advance(Duration.ofSeconds(595));
         assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-        assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
         FutureTask<Void> again =
                 thread.start(
                         () -> {
@@ -75,7 +75,7 @@ class RelockTest extends SimulatedClient {
                         });
         loop.advance(Duration.ofSeconds(10));
         assertThat(again).isNotDone();
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         thread.finish(again);
     }
 
@@ -98,7 +98,7 @@ class RelockTest extends SimulatedClient {
         thread.run(lock::lock);
         force();
         assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-        cluster.strangerUnlocks("k");
+        forceReleaseUnnoticed();
         loop.advance(TTL);
         thread.run(lock::lock);
         assertThat(cluster.count(Request.Release.class)).isZero();

@@ -26,7 +26,7 @@ class ReplacedNodesTest extends SimulatedClient {
     /** Replaces the node by a new one, which is the fourth, the fifth and so on. */
     private void replace(int node) {
         int added = cluster.add(address(cluster.nodes.size()));
-        cluster.setMembers(
+        server.setMembers(
                 IntStream.rangeClosed(added - 2, added)
                         .mapToObj(ReplacedNodesTest::address)
                         .toArray(String[]::new));
@@ -56,7 +56,7 @@ class ReplacedNodesTest extends SimulatedClient {
         assertThat(grant.isHeld()).isTrue();
         assertThat(client.sessionState()).isEqualTo(SessionState.ACTIVE);
         assertThat(session()).isEqualTo(session);
-        assertThat(cluster.isHeldBy(session, "k")).isTrue();
+        assertThat(server.isHeldBy(session, "k")).isTrue();
         assertThat(events).isEmpty();
     }
 
@@ -79,7 +79,7 @@ class ReplacedNodesTest extends SimulatedClient {
     void aClientWithoutASessionLearnsTheMembersToo() throws Exception {
         cluster.elect(0);
         cluster.add(address(3));
-        cluster.setMembers(address(3));
+        server.setMembers(address(3));
         try (Caller thread = new Caller(loop)) {
             assertThat(thread.call(() -> client.describe("k"))).isEqualTo(Optional.empty());
             cluster.killAll();
@@ -93,7 +93,7 @@ class ReplacedNodesTest extends SimulatedClient {
     @Test
     void nodesOfVersion1AreAskedForNothingNew() {
         cluster.version = 1;
-        cluster.setMembers(address(3));
+        server.setMembers(address(3));
         LockGrant grant = grant();
         loop.advance(TTL.multipliedBy(2));
         assertThat(grant.isHeld()).isTrue();
@@ -108,7 +108,7 @@ class ReplacedNodesTest extends SimulatedClient {
         for (int node = 3; node < 6; node++) {
             cluster.nodes.get(cluster.add(address(node))).unreachable = true;
         }
-        cluster.setMembers(address(3), address(4), address(5));
+        server.setMembers(address(3), address(4), address(5));
         LockGrant grant = grant();
         loop.advance(PERIOD);
         cluster.kill(0);
@@ -124,7 +124,7 @@ class ReplacedNodesTest extends SimulatedClient {
         for (int node = 3; node < 6; node++) {
             cluster.add(address(node));
         }
-        cluster.setMembers(address(3), address(4), address(5));
+        server.setMembers(address(3), address(4), address(5));
         LockGrant grant = grant();
         loop.advance(PERIOD);
         cluster.killAll();
@@ -139,7 +139,7 @@ class ReplacedNodesTest extends SimulatedClient {
 
     @Test
     void addressesThatAreNoneHarmNothing() {
-        cluster.setMembers("", "\n:1", "no port", "a:b:c:1", "\u0000:7401", address(1));
+        server.setMembers("", "\n:1", "no port", "a:b:c:1", "\u0000:7401", address(1));
         LockGrant grant = grant();
         loop.advance(PERIOD);
         cluster.kill(0);

@@ -27,7 +27,6 @@ class RestoredClusterTest extends SimulatedClient {
                                 : request instanceof Request.Attach
                                         ? new Response.Refused(ErrorCode.SESSION_EXPIRED, ENDED)
                                         : null;
-        cluster.cutConnections();
     }
 
     private void endGracePeriod() {
@@ -82,7 +81,7 @@ class RestoredClusterTest extends SimulatedClient {
 
     @Test
     void whoWaitedBeforeIsToldWhatHappened() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waits = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         restore();

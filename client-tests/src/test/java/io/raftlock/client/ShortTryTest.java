@@ -38,7 +38,7 @@ class ShortTryTest extends SimulatedClient {
     @Test
     void afterALossAFreeLockIsGotInTheNextSession() {
         openSession();
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(SHORT);
         assertThat(timeUntilDone(tried, OVERTIME)).isEqualTo(ROUND_TRIP.multipliedBy(2));
@@ -50,7 +50,7 @@ class ShortTryTest extends SimulatedClient {
         for (int at = 0; at < 10; at++) {
             openSession();
         }
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.received.clear();
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(SHORT);
         assertThat(timeUntilDone(tried, TTL)).isEqualTo(ROUND_TRIP);
@@ -70,10 +70,10 @@ class ShortTryTest extends SimulatedClient {
         openSession();
         cluster.extraNanos = request -> 0;
         loop.advance(Duration.ofSeconds(1));
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(OVERTIME);
         loop.advance(ROUND_TRIP.multipliedBy(2));
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         assertThat(valueOf(tried)).isPresent();
     }
@@ -81,7 +81,7 @@ class ShortTryTest extends SimulatedClient {
     @Test
     void whoHearsInOvertimeThatTheLockIsTakenWaitsNoLonger() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.extraNanos = request -> ROUND_TRIP.toNanos() * 5;
         CompletableFuture<Optional<LockGrant>> tried =
                 lock.tryAcquireAsync(ROUND_TRIP.multipliedBy(2));
@@ -89,7 +89,7 @@ class ShortTryTest extends SimulatedClient {
         assertThat(valueOf(tried)).isEmpty();
         loop.advance(ROUND_TRIP.multipliedBy(6));
         cluster.extraNanos = request -> 0;
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         assertFree("after the try");
     }
 
@@ -173,7 +173,7 @@ class ShortTryTest extends SimulatedClient {
         CompletableFuture<Optional<LockGrant>> tried =
                 lock.tryAcquireAsync(ROUND_TRIP.multipliedBy(2));
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         assertThat(tried).isNotDone();
     }
 }

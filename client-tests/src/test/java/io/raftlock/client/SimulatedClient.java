@@ -3,6 +3,7 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.session.SessionTicker;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,8 +30,15 @@ abstract class SimulatedClient {
 
     static final Duration ROUND_TRIP = Duration.ofMillis(2);
 
+    /** How often the server looks for what has run out. */
+    static final Duration TICK = Duration.ofNanos(SessionTicker.TICK_NANOS);
+
+    /** What the server adds to the grace of a forced release. */
+    static final Duration TIME_TO_STOP = Duration.ofMillis(500);
+
     final SimulatedLoop loop = new SimulatedLoop();
-    final FakeCluster cluster = new FakeCluster(loop, ROUND_TRIP.toNanos() / 2);
+    final ScriptedCluster cluster = new ScriptedCluster(loop, ROUND_TRIP.toNanos() / 2);
+    final VirtualServer server = cluster.server;
 
     /** What the client told of its session. */
     final List<String> events = new ArrayList<>();
@@ -111,10 +119,17 @@ abstract class SimulatedClient {
         return client.sessionId().orElseThrow();
     }
 
+    /** An operator frees the lock without a grace, and from now on no push arrives. */
+    void forceReleaseUnnoticed() {
+        cluster.responseArrives = (response, push) -> !push;
+        server.forceRelease("k", Duration.ZERO, "");
+        loop.advance(TIME_TO_STOP.plus(TICK.multipliedBy(2)));
+    }
+
     /** Nobody waits or holds, and another client gets the lock. */
     void assertFree(String why) {
-        assertThat(cluster.waiters("k")).as("waiters, " + why).isZero();
-        assertThat(cluster.isHeld("k")).as("held, " + why).isFalse();
+        assertThat(server.waiters("k")).as("waiters, " + why).isZero();
+        assertThat(server.isHeld("k")).as("held, " + why).isFalse();
         assertOtherGetsIt(why);
     }
 
@@ -128,7 +143,7 @@ abstract class SimulatedClient {
         assertThat(valueOf(tried)).as("another client gets the lock, " + why).isPresent();
         valueOf(tried).orElseThrow().releaseAsync();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).as("freed, " + why).isFalse();
+        assertThat(server.isHeld("k")).as("freed, " + why).isFalse();
     }
 
     /** Returns the time until the future is done, in steps of a tenth of a round trip. */

@@ -29,7 +29,7 @@ class SimulatedClientTest extends SimulatedClient {
         assertThat(first.isHeld()).isFalse();
         loop.advance(ROUND_TRIP);
         assertThat(released).isCompleted();
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         LockGrant second = grant();
         assertThat(second.token()).isGreaterThan(first.token());
         assertThat(second.token().logIndex()).isEqualTo(second.token().value() >>> 12);
@@ -58,7 +58,7 @@ class SimulatedClientTest extends SimulatedClient {
 
     @Test
     void theProgressIsThePlaceInTheQueue() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         List<QueuePosition> places = new ArrayList<>();
         lock.acquireAsync(AcquireOptions.defaults().onProgress(places::add));
         lock.acquireAsync(AcquireOptions.defaults().onProgress(places::add));
@@ -68,11 +68,11 @@ class SimulatedClientTest extends SimulatedClient {
 
     @Test
     void aTryWithoutWaitingIsEmptyWhenTheLockIsTaken() {
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future = lock.tryAcquireAsync(Duration.ZERO);
         loop.advance(Duration.ofMillis(200));
         assertThat(valueOf(future)).isEmpty();
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
     }
 
     @ParameterizedTest
@@ -153,6 +153,6 @@ class SimulatedClientTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(10));
         assertThat(futures).allMatch(CompletableFuture::isDone);
         assertThat(futures).noneMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(cluster.isHeld("k0")).isFalse();
+        assertThat(server.isHeld("k0")).isFalse();
     }
 }

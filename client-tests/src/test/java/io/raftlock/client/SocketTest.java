@@ -32,13 +32,14 @@ import java.util.concurrent.FutureTask;
 /** The client as users build it, over TCP. */
 class SocketTest {
     private final NettyLoop serverLoop = new NettyLoop(new IoThreads(1));
-    private FakeCluster cluster;
+    private ScriptedCluster cluster;
     private Channel listener;
     private RaftLockClient client;
 
     @BeforeEach
     void start() throws Exception {
-        FutureTask<FakeCluster> made = new FutureTask<>(() -> new FakeCluster(serverLoop, 0));
+        FutureTask<ScriptedCluster> made =
+                new FutureTask<>(() -> new ScriptedCluster(serverLoop, 0));
         serverLoop.execute(made);
         cluster = made.get();
         listener =
@@ -72,7 +73,7 @@ class SocketTest {
         assertThat(cluster.violations).isEmpty();
     }
 
-    /** One TCP connection to the leader of the fake cluster. */
+    /** One TCP connection to the leader of the cluster. */
     private final class Gateway extends SimpleChannelInboundHandler<RequestFrame>
             implements Transport.Listener {
         private final Queue<RequestFrame> early = new ArrayDeque<>();

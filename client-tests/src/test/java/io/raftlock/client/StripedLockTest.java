@@ -35,7 +35,7 @@ class StripedLockTest extends SimulatedClient {
     void aStripeIsALockLikeAnyOther() {
         StripedLock accounts = client.striped("accounts", 64);
         LockGrant held = grant(accounts.get("123456789"));
-        assertThat(cluster.isHeld("accounts#38")).isTrue();
+        assertThat(server.isHeld("accounts#38")).isTrue();
         assertThat(held.lockName()).isEqualTo("accounts#38");
         assertThat(accounts.name()).isEqualTo("accounts");
         assertThat(accounts.stripes()).isEqualTo(64);

@@ -32,11 +32,11 @@ class ThreadOwnerTest extends ThreadedClient {
         assertThat(lock.holdCount()).isEqualTo(4);
         assertThat(client.lock("k").fencingToken()).isEqualTo(token);
         for (int left = 3; left >= 0; left--) {
-            assertThat(onLoop(() -> cluster.isHeld("k"))).isTrue();
+            assertThat(onLoop(() -> server.isHeld("k"))).isTrue();
             lock.unlock();
             assertThat(lock.holdCount()).isEqualTo(left);
         }
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
         assertThat(onLoop(() -> cluster.count(Request.Acquire.class))).isEqualTo(1);
     }
 
@@ -81,7 +81,7 @@ class ThreadOwnerTest extends ThreadedClient {
                 .get();
         assertThat(grant.isHeld()).isFalse();
         assertThatCode(grant::close).doesNotThrowAnyException();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test
@@ -89,19 +89,19 @@ class ThreadOwnerTest extends ThreadedClient {
         lock.lock();
         lock.lock();
         FencingToken first = lock.fencingToken();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         awaitOnLoop(() -> client.sessionState() == SessionState.LOST);
         assertThat(lock.isHeldByCurrentThread()).isFalse();
         assertThat(lock.holdCount()).isZero();
         assertThatThrownBy(lock::fencingToken).isInstanceOf(LockLostException.class);
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         assertThat(lock.tryLock()).isFalse();
-        onLoop(() -> cluster.strangerUnlocks("k"));
+        onLoop(() -> server.strangerUnlocks("k"));
         lock.lock();
         assertThat(lock.holdCount()).isEqualTo(1);
         assertThat(lock.fencingToken()).isGreaterThan(first);
         lock.unlock();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
         assertThatThrownBy(lock::unlock)
                 .isInstanceOfSatisfying(
                         LockLostException.class,

@@ -19,13 +19,15 @@ import java.util.concurrent.locks.LockSupport;
  */
 abstract class ThreadedClient {
     final NettyLoop loop = new NettyLoop(new IoThreads(1));
-    FakeCluster cluster;
+    ScriptedCluster cluster;
+    VirtualServer server;
     RaftLockClient client;
     DistributedLock lock;
 
     @BeforeEach
     void buildClient() throws Exception {
-        cluster = onLoop(() -> new FakeCluster(loop, 0));
+        cluster = onLoop(() -> new ScriptedCluster(loop, 0));
+        server = cluster.server;
         client = builder().endpoints(cluster.endpoints()).build(TestPlatform.of(loop, cluster, 1));
         lock = client.lock("k");
     }

@@ -22,13 +22,13 @@ class TimedTaskTest extends ThreadedClient {
     void aTaskRunsUnderAFreeLock() throws Exception {
         assertThat(lock.call(LONG, lock::holdCount)).isEqualTo(1);
         lock.run(LONG, () -> assertThat(lock.isHeldByCurrentThread()).isTrue());
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
         assertThat(lock.tryLock(LONG)).isTrue();
     }
 
     @Test
     void aTakenLockIsATimeout() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         assertThat(lock.tryLock(Duration.ZERO)).isFalse();
         CompletableFuture<Optional<LockGrant>> async =
                 lock.tryAcquireAsync(ENOUGH_TO_QUEUE, FAILING);
@@ -50,7 +50,7 @@ class TimedTaskTest extends ThreadedClient {
 
     @Test
     void anOutageDuringTheWaitIsNoTimeoutEither() throws Exception {
-        onLoop(() -> cluster.strangerLocks("k"));
+        onLoop(() -> server.strangerLocks("k"));
         CompletableFuture<QueuePosition> queued = new CompletableFuture<>();
         CompletableFuture<Optional<LockGrant>> wait =
                 lock.tryAcquireAsync(

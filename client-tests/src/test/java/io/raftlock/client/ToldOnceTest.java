@@ -60,7 +60,7 @@ class ToldOnceTest extends SimulatedClient {
     }
 
     private void lose() {
-        cluster.expire(session());
+        server.expire(session());
         loop.advance(ROUND_TRIP);
         assertThat(client.sessionState()).isEqualTo(SessionState.LOST);
     }
@@ -94,7 +94,7 @@ class ToldOnceTest extends SimulatedClient {
         long asked = cluster.count(Request.Acquire.class);
         assertLost(() -> way.take(lock));
         assertThat(cluster.count(Request.Acquire.class)).isEqualTo(asked);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         assertThat(thread.call(() -> way.take(lock))).as("the next time").isTrue();
         thread.run(lock::unlock);
         assertUnlockIsLost();
@@ -188,10 +188,10 @@ class ToldOnceTest extends SimulatedClient {
         assertThat(thread.call(this::leads)).isTrue();
         assertThat(thread.call(this::leads)).isTrue();
         cluster.fallSilent();
-        loop.advance(TTL);
+        loop.advance(TTL.plusSeconds(1));
         cluster.speakAgain();
-        cluster.strangerLocks("k");
-        cluster.strangerUnlocks("k");
+        server.strangerLocks("k");
+        server.strangerUnlocks("k");
         assertThatThrownBy(() -> thread.call(this::leads))
                 .hasCauseInstanceOf(LockLostException.class);
     }

@@ -121,16 +121,16 @@ class UnavailablePolicyTest extends SimulatedClient {
     @Test
     void waitersAreRefusedTooAndLeaveTheQueue() {
         assertServedAtOnce();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> waits = refusing.acquireAsync();
         loop.advance(ROUND_TRIP.multipliedBy(2));
-        assertThat(cluster.waiters("k")).isEqualTo(1);
+        assertThat(server.waiters("k")).isEqualTo(1);
         cluster.elect(-1);
         loop.advance(TIMEOUT.plus(PERIOD));
         assertThat(failureOf(waits)).isInstanceOf(ClusterUnavailableException.class);
         clusterReturns();
-        assertThat(cluster.waiters("k")).isZero();
-        cluster.strangerUnlocks("k");
+        assertThat(server.waiters("k")).isZero();
+        server.strangerUnlocks("k");
         assertServedAtOnce();
     }
 

@@ -24,12 +24,12 @@ class UnlockTest extends SimulatedClient {
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.RELEASED;
         CompletableFuture<Void> released = grant.releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         cluster.responseArrives = (response, push) -> true;
         cluster.cutConnections();
         loop.advance(Duration.ofSeconds(1));
         assertThat(released).isCompleted();
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         assertThat(cluster.count(Request.Release.class)).isEqualTo(2);
     }
 
@@ -58,12 +58,12 @@ class UnlockTest extends SimulatedClient {
                 };
         CompletableFuture<Void> released = grant.releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         loop.advance(TTL.dividedBy(2));
         assertThat(released).isCompleted();
         assertReleasedUnderOneNumber(4);
-        assertThat(cluster.isHeld("k")).as("by the stranger").isTrue();
-        cluster.strangerUnlocks("k");
+        assertThat(server.isHeld("k")).as("by the stranger").isTrue();
+        server.strangerUnlocks("k");
         assertFree("after the stranger");
     }
 
@@ -75,7 +75,7 @@ class UnlockTest extends SimulatedClient {
                 (response, push) -> response.kind() != Response.Kind.RELEASED || ++lost[0] > 3;
         CompletableFuture<Void> released = grant.releaseAsync();
         loop.advance(ROUND_TRIP);
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         for (int at = 0; at < 100 && !released.isDone(); at++) {
             // Other answers arrive all the time: the node is alive.
             lock.tryAcquireAsync(Duration.ZERO);
@@ -84,7 +84,7 @@ class UnlockTest extends SimulatedClient {
         assertThat(cluster.connects).hasSizeLessThan(4);
         assertThat(released).isCompleted();
         assertReleasedUnderOneNumber(4);
-        assertThat(cluster.isHeld("k")).as("by the stranger").isTrue();
+        assertThat(server.isHeld("k")).as("by the stranger").isTrue();
         assertThat(events).noneMatch(event -> event.startsWith("lost"));
     }
 
@@ -115,7 +115,7 @@ class UnlockTest extends SimulatedClient {
             loop.advance(TTL);
             assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
             assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
-            assertThat(cluster.isHeldBy(session(), "k")).isTrue();
+            assertThat(server.isHeldBy(session(), "k")).isTrue();
             thread.run(lock::unlock);
         }
         assertFree("after both");
@@ -133,7 +133,7 @@ class UnlockTest extends SimulatedClient {
             FutureTask<Object> last = thread.start(Executors.callable(lock::unlock));
             loop.advance(ROUND_TRIP);
             assertThat(last.isDone()).isFalse();
-            assertThat(cluster.isHeld("k")).isFalse();
+            assertThat(server.isHeld("k")).isFalse();
             cluster.responseArrives = (response, push) -> true;
             cluster.cutConnections();
             thread.finish(last);
@@ -145,7 +145,7 @@ class UnlockTest extends SimulatedClient {
     @Test
     void aGrantPushedAgainAfterItsReleaseIsNoHold() {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(ROUND_TRIP);
         List<Response> pushes = new ArrayList<>();
@@ -156,7 +156,7 @@ class UnlockTest extends SimulatedClient {
                     }
                     return true;
                 };
-        cluster.strangerUnlocks("k");
+        server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         valueOf(future).releaseAsync();
         loop.advance(ROUND_TRIP);
@@ -184,15 +184,14 @@ class UnlockTest extends SimulatedClient {
     @Test
     void aReleaseThatIsRefusedAsTheHoldIsOverSaysSo() {
         LockGrant grant = grant();
-        cluster.responseArrives = (response, push) -> !push;
-        cluster.strangerUnlocks("k");
-        cluster.strangerLocks("k");
+        forceReleaseUnnoticed();
+        server.strangerLocks("k");
         CompletableFuture<Void> released = grant.releaseAsync();
         loop.advance(ROUND_TRIP);
         assertThat(failureOf(released))
                 .isInstanceOfSatisfying(
                         LockLostException.class,
                         lost -> assertThat(lost.reason()).isEqualTo(LossReason.NO_LONGER_HELD));
-        assertThat(cluster.isHeld("k")).as("by the stranger").isTrue();
+        assertThat(server.isHeld("k")).as("by the stranger").isTrue();
     }
 }

@@ -71,7 +71,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
         assertLost(call, LossReason.MAX_HOLD_REACHED);
         otherReader.releaseAsync();
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
         assertThatThrownBy(() -> thread.run(read::unlock))
                 .hasCauseInstanceOf(LockLostException.class);
     }
@@ -110,7 +110,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
         loop.pause(LEASE);
         loop.advance(Duration.ofMillis(100));
         assertLost(call, LossReason.MAX_HOLD_REACHED);
-        assertThat(cluster.isHeld("k")).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
@@ -139,7 +139,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
         }
         loop.advance(isReleased ? ROUND_TRIP : LEASE);
         assertThat(failureOf(writing)).isInstanceOf(LockLostException.class);
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
     }
 
     @Test
@@ -147,7 +147,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
         thread.run(() -> read.lockWith(LEASED));
         thread.run(write::lock);
         loop.advance(LEASE.plusSeconds(1));
-        assertThat(cluster.isHeld("k")).isTrue();
+        assertThat(server.isHeld("k")).isTrue();
         thread.run(write::unlock);
     }
 }

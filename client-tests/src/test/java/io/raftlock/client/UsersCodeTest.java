@@ -39,7 +39,7 @@ class UsersCodeTest extends ThreadedClient {
 
     /** Progress is always told on the client's own threads, and never by this one. */
     private void blockCallbackThreads() throws Exception {
-        onLoop(() -> cluster.strangerLocks("taken"));
+        onLoop(() -> server.strangerLocks("taken"));
         CountDownLatch blocked = new CountDownLatch(BLOCKING);
         AcquireOptions blocking =
                 AcquireOptions.defaults()
@@ -80,7 +80,7 @@ class UsersCodeTest extends ThreadedClient {
                                     return Optional.of(token);
                                 });
         assertThat(calledBack.get()).isPresent();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         while (told.get() == 0) {
             Thread.onSpinWait();
         }
@@ -182,7 +182,7 @@ class UsersCodeTest extends ThreadedClient {
         lock.lock();
         lock.unlock();
         assertThat(ran.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
-        awaitOnLoop(() -> !cluster.isHeld("own/9999"));
+        awaitOnLoop(() -> !server.isHeld("own/9999"));
         assertThat(client.sessionState()).isEqualTo(SessionState.ACTIVE);
     }
 
@@ -237,6 +237,6 @@ class UsersCodeTest extends ThreadedClient {
         assertThat(grant.isHeld()).isTrue();
         grant.release();
         assertThat(grant.isHeld()).isFalse();
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 }

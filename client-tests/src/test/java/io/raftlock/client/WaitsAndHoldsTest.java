@@ -58,11 +58,11 @@ class WaitsAndHoldsTest extends SimulatedClient {
         assertThat(valueOf(tried).isEmpty()).isEqualTo(overBeforeTheAnswer);
         valueOf(tried).ifPresent(grant -> assertRemains(grant, hold));
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.isHeld("k")).isEqualTo(valueOf(tried).isPresent());
+        assertThat(server.isHeld("k")).isEqualTo(valueOf(tried).isPresent());
         loop.advance(TTL.multipliedBy(2));
         boolean lasts = valueOf(tried).isPresent() && !hold.equals(Duration.ofSeconds(1));
         assertThat(valueOf(tried).map(LockGrant::isHeld).orElse(false)).isEqualTo(lasts);
-        assertThat(cluster.isHeld("k")).isEqualTo(lasts);
+        assertThat(server.isHeld("k")).isEqualTo(lasts);
     }
 
     private static void assertRemains(LockGrant grant, Duration hold) {
@@ -77,19 +77,19 @@ class WaitsAndHoldsTest extends SimulatedClient {
     @MethodSource("waitsAndHolds")
     void aLockThatIsTakenIsWaitedForAsLongAsSaid(Duration wait, Duration hold) {
         openSession();
-        cluster.strangerLocks("k");
+        server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(wait, options(hold));
         loop.advance(ROUND_TRIP);
         if (wait.equals(ENDLESS)) {
             loop.advance(Duration.ofHours(1));
             assertThat(tried).isNotDone();
-            assertThat(cluster.waiters("k")).isEqualTo(1);
+            assertThat(server.waiters("k")).isEqualTo(1);
             tried.cancel(true);
         } else {
             assertThat(valueOf(tried)).isEmpty();
         }
         loop.advance(ROUND_TRIP);
-        assertThat(cluster.waiters("k")).isZero();
+        assertThat(server.waiters("k")).isZero();
     }
 
     @ParameterizedTest
@@ -100,7 +100,7 @@ class WaitsAndHoldsTest extends SimulatedClient {
                 assertThat(thread.call(() -> lock.tryLock(free, unit))).isTrue();
                 thread.run(lock::unlock);
             }
-            cluster.strangerLocks("k");
+            server.strangerLocks("k");
             for (long taken : new long[] {Long.MIN_VALUE, -1, 0}) {
                 long start = loop.nanoTime();
                 assertThat(thread.call(() -> lock.tryLock(taken, unit))).isFalse();
@@ -111,7 +111,7 @@ class WaitsAndHoldsTest extends SimulatedClient {
             loop.advance(Duration.ofNanos(Math.max(unit.toNanos(1), ROUND_TRIP.toNanos())));
             assertThat(thread.finishNow(one)).isFalse();
             loop.advance(ROUND_TRIP.multipliedBy(2));
-            assertThat(cluster.waiters("k")).isZero();
+            assertThat(server.waiters("k")).isZero();
         }
     }
 

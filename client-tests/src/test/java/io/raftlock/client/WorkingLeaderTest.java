@@ -2,11 +2,9 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.protocol.Request;
-import io.raftlock.protocol.Response;
-
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -54,7 +52,7 @@ class WorkingLeaderTest extends ThreadedClient {
     void onElectedIsInterruptedWhenTheSessionIsLost() throws Exception {
         client.election("k").campaign(listener);
         expect("working");
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         expect("interrupted", "revoked", "working");
     }
 
@@ -62,12 +60,7 @@ class WorkingLeaderTest extends ThreadedClient {
     void onElectedIsInterruptedWhenAnOperatorFreesTheLock() throws Exception {
         client.election("k").campaign(listener);
         expect("working");
-        onLoop(
-                () -> {
-                    Request.Acquire won = cluster.received(Request.Acquire.class).get(0);
-                    cluster.push(
-                            won.session(), new Response.Recall(won.number(), 0, 3_600_000, ""));
-                });
+        onLoop(() -> server.forceRelease("k", Duration.ofHours(1), ""));
         expect("interrupted", "revoked", "working");
     }
 
@@ -77,7 +70,7 @@ class WorkingLeaderTest extends ThreadedClient {
         expect("working");
         candidate.resign();
         assertThat(events).containsExactly("interrupted", "revoked");
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test
@@ -85,7 +78,7 @@ class WorkingLeaderTest extends ThreadedClient {
         Candidate candidate = client.election("k").lead(token -> work());
         expect("working");
         assertThat(candidate.isLeader()).isTrue();
-        onLoop(() -> cluster.expire(client.sessionId().orElseThrow()));
+        onLoop(() -> server.expire(client.sessionId().orElseThrow()));
         expect("interrupted", "working");
     }
 
@@ -97,11 +90,11 @@ class WorkingLeaderTest extends ThreadedClient {
                                 token -> {
                                     work();
                                     Thread.interrupted();
-                                    events.add("held " + onLoop(() -> cluster.isHeld("k")));
+                                    events.add("held " + onLoop(() -> server.isHeld("k")));
                                 });
         expect("working");
         candidate.resign();
         assertThat(events).containsExactly("interrupted", "held true");
-        assertThat(onLoop(() -> cluster.isHeld("k"))).isFalse();
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 }

@@ -3,50 +3,62 @@ package io.raftlock.client;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.link.Transport;
-import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.memory.MemoryLog;
+import io.raftlock.server.simulation.Scheduler;
+import io.raftlock.server.simulation.VirtualNode;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Three nodes that keep the contract of the protocol, as simply as they can, in one object with one
- * replicated state, and the wires to them. All on the loop. It also checks what it is sent: see
- * {@link #violations}.
+ * The nodes of a cluster and the network to them, as a test scripts them: who leads, which messages
+ * arrive and when, and canned answers. Whichever node leads is served by the one {@link
+ * VirtualServer}. All on the loop.
  */
-final class FakeCluster implements Transport {
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+final class ScriptedCluster implements Transport, Scheduler {
+    /** The server's ways of saying that a client has broken the protocol. */
+    private static final Set<ErrorCode> VIOLATIONS =
+            Set.of(ErrorCode.ALREADY_COMPLETED, ErrorCode.MALFORMED, ErrorCode.TOO_MANY_REQUESTS);
 
+    private static final Pattern ANSWERED_UP_TO = Pattern.compile("answeredUpTo=\\d+");
+
+    final VirtualServer server;
+
+    /** Where clients have broken the protocol. */
     final List<String> violations = new ArrayList<>();
+
     final List<Request> received = new ArrayList<>();
     final List<Address> connects = new ArrayList<>();
 
-    /** Of the protocol, which all nodes speak. */
-    int version = 2;
+    /** When the last of {@link #received} arrived. */
+    long lastArrivalNanos;
 
-    /** What the nodes tell clients that ask for the members, or null if they do not know them. */
-    ClientAddresses members;
+    /** The newest version of the protocol that the nodes speak. */
+    int version = ProtocolLimits.NEWEST_VERSION;
 
-    /** The user as whom the leader serves all clients. */
-    String caller = "billing";
+    /** The most that come with a grant. The server gives few if the log entry is nearly full. */
+    int spareTokens = Integer.MAX_VALUE;
 
     /** How many requests clients sent, whether they arrived or not. */
     int sent;
 
     final List<Node> nodes = new ArrayList<>();
-    final Map<SessionId, FakeLocks.Session> sessions;
 
     /** Says of each request whether it arrives. */
     Predicate<Request> requestArrives = request -> true;
@@ -68,10 +80,15 @@ final class FakeCluster implements Transport {
 
     private final Loop loop;
     private final long latencyNanos;
-    private final FakeLocks locks;
+
     private final List<Runnable> waitingRequests = new ArrayList<>();
     private final List<Runnable> waitingResponses = new ArrayList<>();
-    private int leader;
+
+    /** What was asked for under each session and number. */
+    private final Map<List<?>, String> contents = new HashMap<>();
+
+    /** Null while nobody leads. */
+    private Node leader;
 
     final class Node {
         final Address address;
@@ -84,8 +101,13 @@ final class FakeCluster implements Transport {
         /** Leads no more and does not know it: whatever it proposes gets no majority. */
         boolean deposed;
 
+        /** Whom it names as the leader, or null for the one who leads. */
         String hint;
-        final List<FakeConnection> connections = new ArrayList<>();
+
+        /** Whether the server's pushes go out on its connections. */
+        private boolean hasServer;
+
+        final List<Wire> connections = new ArrayList<>();
 
         Node(Address address) {
             this.address = address;
@@ -93,41 +115,47 @@ final class FakeCluster implements Transport {
 
         /** Says to all who are connected who leads. */
         void nameLeader() {
-            if (leader >= 0) {
-                ResponseFrame push =
-                        new ResponseFrame(ResponseFrame.PUSH, new Response.NotLeader(hintOf(this)));
-                List.copyOf(connections).forEach(connection -> connection.deliver(push));
+            if (leader != null) {
+                ResponseFrame push = new ResponseFrame(ResponseFrame.PUSH, notLeader());
+                connections.forEach(connection -> connection.deliver(push));
             }
+        }
+
+        private Response notLeader() {
+            String known = leader == null ? "" : leader.address.toString();
+            return new Response.NotLeader(hint == null ? known : hint);
+        }
+
+        private Response answerWithoutMajority(Request request) {
+            if (!deposed) {
+                return notLeader();
+            }
+            return request instanceof Request.Describe
+                    ? new Response.NotLeader("")
+                    : new Response.Unknown("no majority answered");
         }
     }
 
     /**
      * @param latencyNanos of each message
      */
-    FakeCluster(Loop loop, long latencyNanos) {
+    ScriptedCluster(Loop loop, long latencyNanos) {
         this.loop = loop;
         this.latencyNanos = latencyNanos;
-        locks = new FakeLocks(loop, violations, this::push);
-        sessions = locks.sessions;
+        server = new VirtualServer(this);
         for (int port = 1; port <= 3; port++) {
             nodes.add(new Node(new Address("10.0.0." + port, port)));
         }
-        tick();
+        leader = nodes.get(0);
+        leader.hasServer = true;
     }
 
     String[] endpoints() {
         return nodes.stream().map(node -> node.address.toString()).toArray(String[]::new);
     }
 
-    private void tick() {
-        loop.schedule(
-                () -> {
-                    tick();
-                    if (leader >= 0) {
-                        locks.tick();
-                    }
-                },
-                TICK_NANOS);
+    static Response refused(ErrorCode code) {
+        return new Response.Refused(code, "says the script");
     }
 
     // Faults.
@@ -136,8 +164,8 @@ final class FakeCluster implements Transport {
     void kill(int node) {
         nodes.get(node).up = false;
         closeConnections(nodes.get(node));
-        if (leader == node) {
-            leader = -1;
+        if (leader == nodes.get(node)) {
+            elect(-1);
         }
     }
 
@@ -151,13 +179,6 @@ final class FakeCluster implements Transport {
         return nodes.size() - 1;
     }
 
-    /** The nodes tell these members from now on. */
-    void setMembers(String... addresses) {
-        members =
-                new ClientAddresses(
-                        members == null ? 1 : members.version() + 1, List.of(addresses));
-    }
-
     void killAll() {
         for (int node = 0; node < nodes.size(); node++) {
             kill(node);
@@ -165,11 +186,25 @@ final class FakeCluster implements Transport {
     }
 
     /**
+     * Ends the leader's term. It tells its clients so, unless it is deposed unawares.
+     *
      * @param node that leads from now on, or -1 for none
      */
     void elect(int node) {
-        leader = node;
-        locks.renewAll();
+        Node former = leader;
+        Node next = node < 0 ? null : nodes.get(node);
+        // A leader that steps down may know its successor, unless that is itself.
+        leader = next == former ? null : next;
+        if (former != null) {
+            former.hasServer = !former.deposed;
+            server.node().log().follow();
+            former.hasServer = false;
+        }
+        leader = next;
+        if (leader != null) {
+            leader.hasServer = true;
+            server.node().log().lead();
+        }
     }
 
     /** Has no time for requests of these kinds until {@link #answersInstead} is set anew. */
@@ -187,8 +222,8 @@ final class FakeCluster implements Transport {
     }
 
     private void closeConnections(Node node) {
-        List<FakeConnection> open = new ArrayList<>(node.connections);
-        open.forEach(FakeConnection::breakOff);
+        List<Wire> open = new ArrayList<>(node.connections);
+        open.forEach(Wire::breakOff);
     }
 
     /** Nothing arrives at the nodes or from them, and no connection breaks. */
@@ -230,24 +265,20 @@ final class FakeCluster implements Transport {
         return waitingResponses.size();
     }
 
-    void expire(SessionId id) {
-        locks.expire(id);
-    }
-
-    void setSpareTokens(int count) {
-        locks.spareTokens = count;
-    }
-
+    /** The cluster forgets everything, as if all disks were replaced. Numbers start again, too. */
     void wipe() {
-        locks.wipe();
+        cutConnections();
+        server.node().log().follow();
+        server.startEmpty();
+        contents.clear();
     }
 
-    void strangerLocks(String name) {
-        locks.strangerLocks(name);
-    }
-
-    void strangerUnlocks(String name) {
-        locks.strangerUnlocks(name);
+    /** Sends a canned push to the client of that session. */
+    void push(SessionId session, Response response) {
+        ResponseFrame push = new ResponseFrame(ResponseFrame.PUSH, response);
+        leader.connections.stream()
+                .filter(wire -> session.equals(wire.session))
+                .forEach(wire -> wire.deliver(push));
     }
 
     // What tests ask.
@@ -261,112 +292,15 @@ final class FakeCluster implements Transport {
         return received.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    long clockMillis() {
-        return locks.clockMillis();
+    // The network.
+
+    @Override
+    public long nanoTime() {
+        return loop.nanoTime();
     }
 
-    boolean isHeld(String name) {
-        return locks.isHeld(name);
-    }
-
-    boolean isHeldBy(SessionId session, String name) {
-        return locks.isHeldBy(session, name);
-    }
-
-    int waiters(String name) {
-        return locks.waiters(name);
-    }
-
-    // The nodes.
-
-    void push(SessionId session, Response response) {
-        push(sessions.get(session), response);
-    }
-
-    /** A push goes over a connection to the leader, or is lost. */
-    private void push(FakeLocks.Session session, Response response) {
-        if (session.connection != null && leads(session.connection.node)) {
-            session.connection.deliver(new ResponseFrame(ResponseFrame.PUSH, response));
-        }
-    }
-
-    private boolean leads(Node node) {
-        return leader >= 0 && nodes.get(leader) == node;
-    }
-
-    private Response answer(FakeConnection from, Request request) {
-        Response instead = answersInstead.apply(request);
-        if (instead != null) {
-            return instead;
-        }
-        if (request instanceof Request.Hello) {
-            return new Response.Welcome(version, from.node.address.toString());
-        }
-        if (from.node.deposed) {
-            return request instanceof Request.Describe
-                    ? new Response.NotLeader("")
-                    : new Response.Unknown("no majority answered");
-        }
-        if (!leads(from.node)) {
-            return new Response.NotLeader(hintOf(from.node));
-        }
-        if (request instanceof Request.OpenSession open) {
-            return locks.open(from, open);
-        }
-        if (request instanceof Request.CloseSession close) {
-            return locks.close(close);
-        }
-        if (request instanceof Request.Attach attach) {
-            return locks.attach(from, attach);
-        }
-        if (request instanceof Request.Describe describe) {
-            return locks.describe(describe.name());
-        }
-        if (request instanceof Request.DescribeCaller) {
-            return new Response.Users(List.of(new Response.User(caller, false, List.of())));
-        }
-        if (request instanceof Request.DescribeLock describe) {
-            return locks.details(describe.name());
-        }
-        return request instanceof Request.InUse
-                ? new Response.Done()
-                : sessionAnswer(from, request);
-    }
-
-    private String hintOf(Node node) {
-        if (node.hint != null) {
-            return node.hint;
-        }
-        return leader < 0 ? "" : nodes.get(leader).address.toString();
-    }
-
-    private Response sessionAnswer(FakeConnection from, Request request) {
-        FakeLocks.Session session = sessions.get(sessionOf(request));
-        if (session == null) {
-            return FakeLocks.refused(ErrorCode.SESSION_EXPIRED);
-        }
-        if (session.connection != from) {
-            // Allowed to what was on its way when the client left that connection.
-            if (!from.closed) {
-                violations.add("not attached: " + request);
-            }
-            return FakeLocks.refused(ErrorCode.DENIED);
-        }
-        session.lastSeenNanos = loop.nanoTime();
-        return request instanceof Request.KeepAlive keepAlive
-                ? locks.keptAlive(session, keepAlive)
-                : locks.once(session, (Request.Numbered) request);
-    }
-
-    private static SessionId sessionOf(Request request) {
-        return request instanceof Request.KeepAlive keepAlive
-                ? keepAlive.session()
-                : ((Request.Numbered) request).session();
-    }
-
-    // The wires.
-
-    private void later(Runnable task, long delayNanos) {
+    @Override
+    public void schedule(Runnable task, long delayNanos) {
         if (delayNanos == 0) {
             loop.execute(task);
         } else {
@@ -377,18 +311,21 @@ final class FakeCluster implements Transport {
     @Override
     public Connection connect(Address address, Listener listener) {
         connects.add(address);
-        FakeConnection connection = new FakeConnection(listener);
-        later(() -> connection.open(address), latencyNanos);
+        Wire connection = new Wire(listener);
+        schedule(() -> connection.open(address), latencyNanos);
         return connection;
     }
 
-    final class FakeConnection implements Connection {
-        private final Listener listener;
+    final class Wire implements Connection {
+        private Listener listener;
         private Node node;
         private boolean closed;
         private long lastCallId;
+        private VirtualNode<MemoryLog>.Connection served;
+        private SessionId session;
+        private int underWay;
 
-        FakeConnection(Listener listener) {
+        Wire(Listener listener) {
             this.listener = listener;
         }
 
@@ -407,6 +344,7 @@ final class FakeCluster implements Transport {
                 listener.closed("refused");
             } else {
                 node.connections.add(this);
+                served = server.node().accept(this::fromServer, this::breakOff);
                 listener.connected();
             }
         }
@@ -425,9 +363,16 @@ final class FakeCluster implements Transport {
             if (version == 1 && frame.knownMembers() != RequestFrame.NOT_ASKED) {
                 violations.add("optional field on a connection of version 1: " + frame);
             }
+            if (frame.request() instanceof Request.Numbered numbered) {
+                checkAttached(numbered.session(), frame);
+                checkNumbers(numbered);
+            } else if (frame.request() instanceof Request.KeepAlive keepAlive) {
+                checkAttached(keepAlive.session(), frame);
+            }
             lastCallId = frame.callId();
             sent++;
-            later(
+            underWay++;
+            schedule(
                     () -> {
                         if (requestWaits.test(frame.request())) {
                             waitingRequests.add(() -> arrive(frame));
@@ -438,21 +383,81 @@ final class FakeCluster implements Transport {
                     latencyNanos + extraNanos.applyAsLong(frame.request()));
         }
 
+        private void checkAttached(SessionId named, RequestFrame frame) {
+            if (!named.equals(session)) {
+                violations.add("not attached: " + frame);
+            }
+        }
+
+        private void checkNumbers(Request.Numbered request) {
+            if (request.answeredUpTo() >= request.number() || request.answeredUpTo() < 0) {
+                violations.add("answeredUpTo is not below the number: " + request);
+            }
+            // A retry may know more answers than the first try did.
+            String content = ANSWERED_UP_TO.matcher(request.toString()).replaceFirst("");
+            String first =
+                    contents.putIfAbsent(List.of(request.session(), request.number()), content);
+            if (first != null && !first.equals(content)) {
+                violations.add(
+                        "another request under a used number: " + request + " after " + first);
+            }
+        }
+
         private void arrive(RequestFrame frame) {
-            // What was sent before the connection was closed may still arrive.
-            if (!node.up || node.silent || !requestArrives.test(frame.request())) {
+            if (node.up && !node.silent && requestArrives.test(frame.request())) {
+                received.add(frame.request());
+                lastArrivalNanos = loop.nanoTime();
+                serve(frame);
+            }
+            underWay--;
+            closeAtServer();
+        }
+
+        private void serve(RequestFrame frame) {
+            Request request = frame.request();
+            Response canned = answersInstead.apply(request);
+            if (canned != null) {
+                deliver(new ResponseFrame(frame.callId(), canned));
+            } else if (request instanceof Request.Hello hello) {
+                int newest = Math.min(hello.maxVersion(), version);
+                Request older = new Request.Hello(hello.minVersion(), newest, hello.login());
+                served.receive(new RequestFrame(frame.group(), frame.callId(), older));
+            } else if (node == leader) {
+                served.receive(frame);
+            } else {
+                deliver(new ResponseFrame(frame.callId(), node.answerWithoutMajority(request)));
+            }
+        }
+
+        /** Passes on what the server writes, as if this connection's node had. */
+        private void fromServer(ResponseFrame frame) {
+            Response response = frame.response();
+            if (frame.isPush() && !node.hasServer) {
                 return;
             }
-            received.add(frame.request());
-            Response response = answer(this, frame.request());
-            boolean isOutdated = members != null && frame.knownMembers() != members.version();
-            boolean tells =
-                    frame.knownMembers() != RequestFrame.NOT_ASKED
-                            && (response instanceof Response.KeptAlive
-                                    || response instanceof Response.LockFree);
-            deliver(
-                    new ResponseFrame(
-                            frame.callId(), response, tells && isOutdated ? members : null));
+            if (response instanceof Response.Welcome welcome) {
+                response = new Response.Welcome(welcome.version(), node.address.toString());
+            } else if (response instanceof Response.NotLeader) {
+                response = node.notLeader();
+            } else if (response instanceof Response.Granted granted) {
+                response = withFewerSpareTokens(granted);
+            } else if (response instanceof Response.Refused refused
+                    && VIOLATIONS.contains(refused.code())) {
+                violations.add(refused.toString());
+            }
+            deliver(new ResponseFrame(frame.callId(), response, frame.members()));
+        }
+
+        private Response withFewerSpareTokens(Response.Granted granted) {
+            Response.Grant grant = granted.grant();
+            return new Response.Granted(
+                    new Response.Grant(
+                            grant.number(),
+                            grant.token(),
+                            grant.deadlineMillis(),
+                            grant.firstSpare(),
+                            Math.min(grant.spareTokens(), spareTokens)),
+                    granted.clockMillis());
         }
 
         void deliver(ResponseFrame frame) {
@@ -467,19 +472,29 @@ final class FakeCluster implements Transport {
         }
 
         private void goOn(ResponseFrame frame) {
-            later(
+            schedule(
                     () -> {
                         if (!closed) {
+                            noteSession(frame.response());
                             listener.received(frame);
                         }
                     },
                     latencyNanos);
         }
 
+        private void noteSession(Response response) {
+            if (response instanceof Response.SessionOpened opened) {
+                session = opened.session();
+            } else if (response instanceof Response.Attached attached) {
+                session = attached.session();
+            }
+        }
+
         void breakOff() {
             node.connections.remove(this);
+            closeAtServer();
             if (!closed) {
-                later(
+                schedule(
                         () -> {
                             if (!closed) {
                                 closed = true;
@@ -493,8 +508,18 @@ final class FakeCluster implements Transport {
         @Override
         public void close() {
             closed = true;
+            // The server's timers must not keep a closed client in memory.
+            listener = null;
             if (node != null) {
                 node.connections.remove(this);
+                closeAtServer();
+            }
+        }
+
+        /** What was sent before the connection ended may still arrive. */
+        private void closeAtServer() {
+            if (underWay == 0 && !node.connections.contains(this)) {
+                served.close();
             }
         }
     }
