@@ -2,36 +2,27 @@ package io.raftlock.cli;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ImmediateExecutor;
+import io.raftlock.connection.Connection;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
-import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.tls.TlsClient;
 import io.raftlock.tls.TlsFailure;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +41,7 @@ final class NodeCalls implements AutoCloseable {
     private final @Nullable TlsClient tls;
     private final boolean isTlsOptional;
     private final boolean hasCertificate;
-    private final Map<HostPort, Conversation> idle = new ConcurrentHashMap<>();
+    private final Map<HostPort, Connection> idle = new ConcurrentHashMap<>();
 
     /** Asks as nobody in particular, and without TLS. */
     NodeCalls() {
@@ -118,14 +109,17 @@ final class NodeCalls implements AutoCloseable {
             Duration timeout,
             boolean isKept,
             @Nullable TlsClient with) {
-        Conversation kept = isKept ? idle.remove(node) : null;
-        Conversation conversation =
-                kept != null && kept.channel().isActive()
-                        ? kept.again(request)
-                        : connect(node, request, timeout, with);
-        return conversation
-                .answer
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        Connection kept = isKept ? idle.remove(node) : null;
+        Connection connection = kept != null && kept.isOpen() ? kept : newConnection();
+        CompletableFuture<Response> answered =
+                connection == kept
+                        ? ask(connection, request)
+                        : connection
+                                .open(
+                                        bootstrap(node),
+                                        channel -> secure(channel, with, node, timeout))
+                                .thenCompose(greeting -> greeted(connection, greeting, request));
+        return answered.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {
                             boolean isUsable =
@@ -134,51 +128,60 @@ final class NodeCalls implements AutoCloseable {
                                             && !(answer instanceof Response.Refused)
                                             && !(answer instanceof Response.NotLeader)
                                             && !(answer instanceof Response.Unknown);
-                            if (!isUsable || idle.putIfAbsent(node, conversation) != null) {
-                                conversation.channel().close();
+                            if (!isUsable || idle.putIfAbsent(node, connection) != null) {
+                                connection.close();
                             }
                         });
     }
 
-    private Conversation connect(
-            HostPort node, Request request, Duration timeout, @Nullable TlsClient with) {
-        Conversation conversation = new Conversation(request, login);
-        ChannelFuture connected =
-                new Bootstrap()
-                        .group(eventLoop)
-                        .channel(NioSocketChannel.class)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                        .handler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        if (with != null) {
-                                            channel.pipeline()
-                                                    .addLast(handler(with, channel, node, timeout));
-                                        }
-                                        FramePipeline.addClientHandlers(channel.pipeline());
-                                        channel.pipeline().addLast(conversation);
-                                    }
-                                })
-                        .connect(node.unresolved());
-        connected.addListener(
-                done -> {
-                    if (!done.isSuccess()) {
-                        conversation.answer.completeExceptionally(done.cause());
-                    }
-                });
-        conversation.channel = connected.channel();
-        return conversation;
+    private Connection newConnection() {
+        Request.Hello hello =
+                new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, login);
+        return new Connection(eventLoop.next(), hello, push -> {});
     }
 
-    private static SslHandler handler(
-            TlsClient with, Channel channel, HostPort node, Duration limit) {
-        return with.handler(
-                channel.alloc(),
-                node.unresolved().getHostString(),
-                node.port(),
-                ImmediateExecutor.INSTANCE,
-                limit);
+    private static Bootstrap bootstrap(HostPort node) {
+        return new Bootstrap()
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .remoteAddress(node.unresolved());
+    }
+
+    private static void secure(
+            Channel to, @Nullable TlsClient with, HostPort node, Duration limit) {
+        if (with != null) {
+            String host = node.unresolved().getHostString();
+            to.pipeline()
+                    .addLast(
+                            with.handler(
+                                    to.alloc(),
+                                    host,
+                                    node.port(),
+                                    ImmediateExecutor.INSTANCE,
+                                    limit));
+        }
+    }
+
+    private static CompletableFuture<Response> greeted(
+            Connection connection, Response greeting, Request request) {
+        if (greeting instanceof Response.Welcome) {
+            return ask(connection, request);
+        }
+        if (greeting instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
+            return CompletableFuture.completedFuture(greeting);
+        }
+        return failed(
+                TlsRequired.isReasonOf(greeting) ? TlsRequired.REASON : FailureText.of(greeting));
+    }
+
+    private static CompletableFuture<Response> ask(Connection connection, Request request) {
+        return connection.conversation().understands(request)
+                ? connection.ask(request)
+                : failed("runs an older version");
+    }
+
+    private static CompletableFuture<Response> failed(String why) {
+        return CompletableFuture.failedFuture(new IOException(why.strip()));
     }
 
     /** Returns the reason that is given for a call which has timed out. */
@@ -191,18 +194,7 @@ final class NodeCalls implements AutoCloseable {
         if (cause instanceof TimeoutException) {
             return timedOut(timeout);
         }
-        if (TlsFailure.isClosed(cause)) {
-            return "closed the connection at the TLS handshake, as a node without TLS does";
-        }
-        if (TlsFailure.isCause(cause)) {
-            return TlsFailure.sentence(cause);
-        }
-        if (cause instanceof DecoderException) {
-            return "does not speak the lock protocol";
-        }
-        if (cause instanceof UnknownHostException) {
-            return "unknown host";
-        }
+        // One line, without the address that Netty appends.
         String message = String.valueOf(cause.getMessage());
         return message.replaceAll("\\s*\\R\\s*", " ").replaceFirst(": [^ ]*[:/][0-9]+$", "");
     }
@@ -210,108 +202,5 @@ final class NodeCalls implements AutoCloseable {
     @Override
     public void close() {
         eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
-    }
-
-    /** Says hello, sends the request and completes the future with its answer. */
-    private static final class Conversation extends SimpleChannelInboundHandler<ResponseFrame> {
-        private static final long HELLO_CALL = 1;
-        private static final long REQUEST_CALL = 2;
-        private static final String TOO_OLD = "runs an older version";
-
-        private final Request request;
-        private final @Nullable Login login;
-        private volatile CompletableFuture<Response> answer = new CompletableFuture<>();
-        private volatile @Nullable Channel channel;
-        private volatile int version;
-
-        Conversation(Request request, @Nullable Login login) {
-            this.request = request;
-            this.login = login;
-        }
-
-        Channel channel() {
-            return Objects.requireNonNull(channel);
-        }
-
-        /** Sends another request, once the last one is answered. */
-        Conversation again(Request next) {
-            answer = new CompletableFuture<>();
-            if (version < next.requiredVersion()) {
-                fail(TOO_OLD);
-                return this;
-            }
-            channel()
-                    .writeAndFlush(
-                            new RequestFrame(ProtocolLimits.DEFAULT_GROUP, REQUEST_CALL, next))
-                    .addListener(
-                            sent -> {
-                                if (!sent.isSuccess()) {
-                                    fail("the connection was closed");
-                                }
-                            });
-            return this;
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext ctx) {
-            send(
-                    ctx,
-                    HELLO_CALL,
-                    new Request.Hello(
-                            ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, login));
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
-            if (frame.callId() == REQUEST_CALL) {
-                answer.complete(frame.response());
-            } else if (frame.response() instanceof Response.Welcome welcome) {
-                greeted(ctx, welcome.version());
-            } else if (frame.response() instanceof Response.Refused refused
-                    && refused.code() == ErrorCode.DENIED) {
-                answer.complete(refused);
-            } else if (frame.response() instanceof Response.Refused refused
-                    && TlsRequired.isReasonOf(refused)) {
-                answer.completeExceptionally(new TlsRequired());
-            } else if (frame.response() instanceof Response.Refused refused) {
-                fail(refused.code() + " " + refused.message());
-            } else if (!frame.isPush()) {
-                fail("unexpected answer " + frame.response().kind());
-            }
-        }
-
-        private void greeted(ChannelHandlerContext ctx, int agreed) {
-            version = agreed;
-            if (version < request.requiredVersion()) {
-                fail(TOO_OLD);
-            } else {
-                send(ctx, REQUEST_CALL, request);
-            }
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-                answer.completeExceptionally(handshake.cause());
-            }
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            fail("the connection was closed");
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            answer.completeExceptionally(cause);
-        }
-
-        private static void send(ChannelHandlerContext ctx, long callId, Request request) {
-            ctx.writeAndFlush(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, callId, request));
-        }
-
-        private void fail(String why) {
-            answer.completeExceptionally(new IllegalStateException(why.strip()));
-        }
     }
 }

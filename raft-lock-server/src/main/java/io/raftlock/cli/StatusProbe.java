@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterView;
@@ -101,7 +102,7 @@ final class StatusProbe implements AutoCloseable {
         CompletableFuture<Optional<ClusterView>> view =
                 askForMore(endpoint, new Request.DescribeCluster(), ClusterView.class);
         return CompletableFuture.allOf(status, members, membership, view)
-                .thenApply(
+                .<Answer>thenApply(
                         all ->
                                 status.join() instanceof NodeStatus node
                                         ? new Answer.Up(
@@ -110,17 +111,9 @@ final class StatusProbe implements AutoCloseable {
                                                 members.join(),
                                                 membership.join(),
                                                 view.join())
-                                        : down(endpoint, status.join()))
+                                        : new Answer.Down(endpoint, FailureText.of(status.join())))
                 .exceptionally(
                         failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));
-    }
-
-    private static Answer down(Endpoint endpoint, Response answer) {
-        return new Answer.Down(
-                endpoint,
-                answer instanceof Response.Refused refused
-                        ? refused.code() + " " + refused.message()
-                        : "unexpected answer " + answer.kind());
     }
 
     /** Asks for what nodes of older versions do not tell, which is not a failure. */

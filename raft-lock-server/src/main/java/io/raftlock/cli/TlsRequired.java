@@ -6,12 +6,10 @@ import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 
 /** A node has refused a connection because it is not encrypted. Asking again does not help. */
-final class TlsRequired extends RuntimeException {
+final class TlsRequired {
     static final String REASON = "requires TLS";
 
-    TlsRequired() {
-        super(REASON);
-    }
+    private TlsRequired() {}
 
     /** Returns the error for a command that no node has answered. */
     static CommandException at(HostPort node) {
@@ -22,7 +20,9 @@ final class TlsRequired extends RuntimeException {
     }
 
     /** Whether a node has refused the greeting for this reason, which has no code of its own. */
-    static boolean isReasonOf(Response.Refused refusal) {
-        return refusal.code() == ErrorCode.UNSUPPORTED_VERSION && refusal.message().contains("TLS");
+    static boolean isReasonOf(Response greeting) {
+        return greeting instanceof Response.Refused refusal
+                && refusal.code() == ErrorCode.UNSUPPORTED_VERSION
+                && refusal.message().contains("TLS");
     }
 }

@@ -1,35 +1,25 @@
 package io.raftlock.harness.cluster;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.raftlock.protocol.FramePipeline;
+import io.raftlock.connection.Connection;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
-import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.ResponseFrame;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A plain connection to one node: it follows no leader, retries nothing and renews nothing. Any
@@ -40,17 +30,17 @@ public final class NodeConnection implements AutoCloseable {
     private static final EventLoopGroup IO =
             new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
 
-    private final AtomicLong lastCall = new AtomicLong();
-    private final Channel channel;
-    private final Receiver receiver;
+    private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
+    private final Connection connection;
     private final Duration bound;
 
     /** A response that no request asked for, and when it arrived. */
     public record Push(Response response, long nanos) {}
 
-    private NodeConnection(Channel channel, Receiver receiver, Duration bound) {
-        this.channel = channel;
-        this.receiver = receiver;
+    private NodeConnection(Request.Hello hello, Duration bound) {
+        connection =
+                new Connection(
+                        IO.next(), hello, push -> pushes.add(new Push(push, System.nanoTime())));
         this.bound = bound;
     }
 
@@ -71,34 +61,19 @@ public final class NodeConnection implements AutoCloseable {
      * @param bound on connecting, and on each {@link #call}
      */
     static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound, int version) {
-        CompletableFuture<NodeConnection> connected = new CompletableFuture<>();
-        Receiver receiver = new Receiver();
-        var unused =
+        NodeConnection node = new NodeConnection(new Request.Hello(version, version), bound);
+        Bootstrap socket =
                 new Bootstrap()
-                        .group(IO)
                         .channel(NioSocketChannel.class)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 Math.toIntExact(bound.toMillis()))
-                        .handler(receiver.initializer())
-                        .connect(address(endpoint))
-                        .addListener(
-                                (ChannelFutureListener)
-                                        done -> {
-                                            if (done.isSuccess()) {
-                                                connected.complete(
-                                                        new NodeConnection(
-                                                                done.channel(), receiver, bound));
-                                            } else {
-                                                connected.completeExceptionally(done.cause());
-                                            }
-                                        });
-        return connected.thenCompose(
-                connection ->
-                        connection
-                                .ask(new Request.Hello(version, version), Response.Welcome.class)
-                                .thenApply(done -> connection));
+                        .remoteAddress(address(endpoint));
+        return node.connection
+                .open(socket, channel -> {})
+                .thenApply(greeting -> as(Response.Welcome.class, greeting))
+                .thenApply(welcome -> node);
     }
 
     /**
@@ -127,19 +102,7 @@ public final class NodeConnection implements AutoCloseable {
 
     /** Sends the request; fails if the connection breaks before the answer. */
     public CompletableFuture<Response> ask(Request request) {
-        long call = lastCall.incrementAndGet();
-        CompletableFuture<Response> answer = new CompletableFuture<>();
-        receiver.calls.put(call, answer);
-        var unused =
-                channel.writeAndFlush(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, call, request))
-                        .addListener(
-                                sent -> {
-                                    if (!sent.isSuccess()) {
-                                        receiver.calls.remove(call);
-                                        answer.completeExceptionally(sent.cause());
-                                    }
-                                });
-        return answer;
+        return connection.ask(request);
     }
 
     /** As {@link #ask(Request)}; fails with an {@link IllegalStateException} if refused. */
@@ -185,59 +148,21 @@ public final class NodeConnection implements AutoCloseable {
 
     /** Returns the queue of pushes, the oldest first; callers take from it. */
     public BlockingQueue<Push> pushes() {
-        return receiver.pushes;
+        return pushes;
     }
 
     public boolean isOpen() {
-        return channel.isOpen();
+        return connection.isOpen();
     }
 
     /** Has an action run when the connection is closed, from whichever side. */
     public void onClose(Runnable action) {
-        channel.closeFuture().addListener(closed -> action.run());
+        connection.onClose(action);
     }
 
     /** Closes the connection without waiting for that. */
     @Override
     public void close() {
-        channel.close();
-    }
-
-    private static final class Receiver extends SimpleChannelInboundHandler<ResponseFrame> {
-        private final Map<Long, CompletableFuture<Response>> calls = new ConcurrentHashMap<>();
-        private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
-
-        ChannelInitializer<Channel> initializer() {
-            return new ChannelInitializer<>() {
-                @Override
-                protected void initChannel(Channel opened) {
-                    FramePipeline.addClientHandlers(opened.pipeline());
-                    opened.pipeline().addLast(Receiver.this);
-                }
-            };
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
-            if (frame.isPush()) {
-                pushes.add(new Push(frame.response(), System.nanoTime()));
-                return;
-            }
-            CompletableFuture<Response> answer = calls.remove(frame.callId());
-            if (answer != null) {
-                answer.complete(frame.response());
-            }
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            IOException closed = new IOException("the connection is closed");
-            calls.values().forEach(answer -> answer.completeExceptionally(closed));
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.close();
-        }
+        connection.close();
     }
 }

@@ -41,10 +41,7 @@ final class Connector {
         this.loop = loop;
         this.node = node;
         this.tls = tls;
-        sockets =
-                Sockets.client()
-                        .group(loop)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+        sockets = Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
     /** Prepares links to this node. For the thread that starts it. */
@@ -70,28 +67,25 @@ final class Connector {
         count++;
         LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);
         callers.put(from, caller);
-        Link link = new Link(loop, caller.login());
-        link.closed().thenRun(() -> callers.remove(from));
-        link.open(
+        Bootstrap own =
                 new Bootstrap()
-                        .group(loop)
                         .channel(LocalChannel.class)
-                        .handler(new Initializer(link::addTo))
-                        .connect(ownPort, from));
+                        .localAddress(from)
+                        .remoteAddress(ownPort);
+        Link link = new Link(loop, caller.login(), own, channel -> {});
+        link.onClose(() -> callers.remove(from));
         return link;
     }
 
     Link to(HostPort leader, HttpCaller caller) {
-        Link link = new Link(loop, caller.login());
-        Initializer handlers =
-                new Initializer(
-                        channel -> {
-                            if (tls != null) {
-                                tls.secure(channel.pipeline(), leader.host(), leader.port());
-                            }
-                            link.addTo(channel);
-                        });
-        link.open(sockets.clone().handler(handlers).connect(leader.unresolved()));
-        return link;
+        return new Link(
+                loop,
+                caller.login(),
+                sockets.clone().remoteAddress(leader.unresolved()),
+                channel -> {
+                    if (tls != null) {
+                        tls.secure(channel.pipeline(), leader.host(), leader.port());
+                    }
+                });
     }
 }

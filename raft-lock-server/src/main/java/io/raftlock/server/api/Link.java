@@ -1,26 +1,18 @@
 package io.raftlock.server.api;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.FramePipeline;
+import io.raftlock.connection.Connection;
+import io.raftlock.connection.Conversation;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
-import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -30,52 +22,29 @@ import java.util.function.Consumer;
  * A connection to the leader in the client protocol, for one caller and at most one session. Every
  * request gets an answer, at worst {@link Response.Unknown}. Owned by the API's thread.
  */
-final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
+final class Link {
     /** During a rolling upgrade, the leader may be older than this node. */
     private static final int OLDEST_VERSION = 2;
 
     private static final long ANSWER_SECONDS = 3;
     private static final long IDLE_SECONDS = 15;
     private static final Response BROKEN = new Response.Unknown("the leader does not answer");
-    private static final Response TOO_OLD =
-            new Response.Refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the leader is too old for this request: upgrade all nodes");
 
     private final EventLoop loop;
-    private final @Nullable Login login;
-    private final Map<Long, CompletableFuture<Response>> unanswered = new HashMap<>();
-    private final CompletableFuture<Response> welcome = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final Connection connection;
+    private final CompletableFuture<Response> welcome;
     private Consumer<Response> pushes = push -> {};
-    private @Nullable Channel channel;
     private @Nullable SessionId attached;
     private @Nullable Future<?> idleTimer;
-    private long lastCallId;
-    private int version = OLDEST_VERSION;
 
-    Link(EventLoop loop, @Nullable Login login) {
+    /** Starts to connect; see {@link Connection#open}. */
+    Link(EventLoop loop, @Nullable Login login, Bootstrap leader, Consumer<Channel> secure) {
         this.loop = loop;
-        this.login = login;
-    }
-
-    void addTo(Channel opening) {
-        FramePipeline.addClientHandlers(opening.pipeline());
-        opening.pipeline().addLast(this);
-    }
-
-    void open(ChannelFuture connecting) {
-        channel = connecting.channel();
-        closeAfter(ANSWER_SECONDS);
-        connecting.addListener(
-                connected -> {
-                    if (connected.isSuccess()) {
-                        ask(new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login))
-                                .thenAccept(welcome::complete);
-                    } else {
-                        close();
-                    }
-                });
+        Request.Hello hello =
+                new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login);
+        connection = new Connection(loop, hello, push -> pushes.accept(observe(push)));
+        welcome = await(connection.open(leader, secure));
+        onClose(this::stopIdleTimer);
     }
 
     void onPush(Consumer<Response> listener) {
@@ -94,27 +63,24 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
     }
 
     CompletableFuture<Response> ask(Request request) {
-        Channel open = channel;
-        if (open == null) {
+        if (!connection.isOpen()) {
             return CompletableFuture.completedFuture(new Response.NotLeader(""));
         }
-        if (request.requiredVersion() > version) {
-            return CompletableFuture.completedFuture(TOO_OLD);
-        }
-        closeAfter(IDLE_SECONDS);
-        CompletableFuture<Response> answer = new CompletableFuture<>();
-        lastCallId++;
-        unanswered.put(lastCallId, answer);
-        Future<?> limit = loop.schedule(this::close, ANSWER_SECONDS, TimeUnit.SECONDS);
-        answer.thenRun(() -> limit.cancel(false));
-        open.writeAndFlush(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, lastCallId, request))
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        return answer;
+        return connection.conversation().understands(request)
+                ? await(connection.ask(request))
+                : CompletableFuture.completedFuture(Conversation.TOO_OLD);
     }
 
-    private void closeAfter(long seconds) {
+    /** Closes the link if the answer is late, or if no other request follows for a while. */
+    private CompletableFuture<Response> await(CompletableFuture<Response> answer) {
         stopIdleTimer();
-        idleTimer = loop.schedule(this::close, seconds, TimeUnit.SECONDS);
+        idleTimer = loop.schedule(this::close, IDLE_SECONDS, TimeUnit.SECONDS);
+        Future<?> limit = loop.schedule(this::close, ANSWER_SECONDS, TimeUnit.SECONDS);
+        return answer.handle(
+                (response, failure) -> {
+                    limit.cancel(false);
+                    return failure == null ? observe(response) : BROKEN;
+                });
     }
 
     private void stopIdleTimer() {
@@ -123,13 +89,9 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
         }
     }
 
-    @Override
-    protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
-        Response response = frame.response();
-        CompletableFuture<Response> answer = unanswered.remove(frame.callId());
-        if (response instanceof Response.Welcome agreed) {
-            version = agreed.version();
-        } else if (response instanceof Response.Attached now) {
+    /** Tracks which session the leader has attached to this link. */
+    private Response observe(Response response) {
+        if (response instanceof Response.Attached now) {
             attached = now.session();
         } else if (response instanceof Response.SessionOpened opened) {
             attached = opened.session();
@@ -137,49 +99,22 @@ final class Link extends SimpleChannelInboundHandler<ResponseFrame> {
             // The node has forgotten the attachment, even if it leads again.
             close();
         }
-        if (answer == null) {
-            pushes.accept(response);
-        } else {
-            answer.complete(response);
-        }
+        return response;
     }
 
     int version() {
-        return version;
+        return connection.conversation().version();
     }
 
     boolean isIdle() {
-        return welcome.isDone() && unanswered.isEmpty();
+        return welcome.isDone() && connection.conversation().unanswered().isEmpty();
     }
 
-    CompletableFuture<Boolean> closed() {
-        return closed;
+    void onClose(Runnable action) {
+        connection.onClose(action);
     }
 
     void close() {
-        Channel open = channel;
-        if (open == null) {
-            return;
-        }
-        channel = null;
-        stopIdleTimer();
-        closed.complete(true);
-        if (open.isRegistered()) {
-            open.close();
-        }
-        List<CompletableFuture<Response>> answers = List.copyOf(unanswered.values());
-        unanswered.clear();
-        welcome.complete(BROKEN);
-        answers.forEach(answer -> answer.complete(BROKEN));
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        close();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        close();
+        connection.close();
     }
 }

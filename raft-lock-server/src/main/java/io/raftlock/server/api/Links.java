@@ -63,7 +63,7 @@ final class Links {
         }
         Link link = leadership.leading() ? connector.toThisNode(caller) : toOtherNode(caller);
         links.put(key, link);
-        link.closed().thenRun(() -> links.remove(key, link));
+        link.onClose(() -> links.remove(key, link));
         return link;
     }
 

@@ -146,7 +146,7 @@ class NettyTransportTest {
         assertThat(next()).isEqualTo("connected");
         try (Socket accepted = server.accept()) {
             accepted.getOutputStream().write(new byte[] {0, 0, 0, 2, 99, 99});
-            assertThat(next()).isEqualTo(PortCheck.WRONG_PORT);
+            assertThat(next()).contains("does not speak the lock protocol", "client address");
         }
     }
 }

@@ -8,8 +8,8 @@ import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.internal.base.LockKey;
-import io.raftlock.client.internal.link.ResponseText;
 import io.raftlock.client.internal.link.SearchLog;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -58,7 +58,7 @@ public final class Errors {
                 .refused(
                         codeOf(refused.code()),
                         "the cluster refused the lock \"%s\": %s"
-                                .formatted(name, ResponseText.of(refused) + advice(refused)));
+                                .formatted(name, FailureText.of(refused) + advice(refused)));
     }
 
     /** Returns the exception for an acquire that the cluster has refused. */
@@ -157,7 +157,7 @@ public final class Errors {
                 .refused(
                         codeOf(refused.code()),
                         "the cluster refused to open a session, which every lock needs: "
-                                + ResponseText.of(refused));
+                                + FailureText.of(refused));
     }
 
     public static OutcomeUnknownException releaseUnconfirmed(LockName name) {

@@ -2,6 +2,7 @@ package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -367,7 +368,7 @@ public final class LeaderLink {
 
         @Override
         public void denied(Response.Refused refused) {
-            fail(this, ResponseText.of(refused));
+            fail(this, FailureText.of(refused));
             owner.denied(refused);
         }
 

@@ -1,6 +1,8 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.connection.Conversation;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolLimits;
@@ -11,9 +13,7 @@ import io.raftlock.protocol.ResponseFrame;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -43,21 +43,10 @@ final class NodeConnection implements Transport.Listener {
     /** The first version of the protocol that has optional fields. */
     private static final int FIRST_WITH_OPTIONAL_FIELDS = 2;
 
-    /** Answers requests that the node would not know, and close the connection at. */
-    private static final Response TOO_OLD =
-            new Response.Refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the node is too old for this request: upgrade all nodes");
-
     private final Loop loop;
     private final Request.Hello hello;
     private final Owner owner;
-
-    /**
-     * Not a map for primitive keys with open addressing: removing the oldest of consecutive keys
-     * moves many others.
-     */
-    private final Map<Long, Call> calls = new HashMap<>();
+    private final Conversation<Call> calls;
 
     private Transport.@Nullable Connection connection;
     private Loop.Timer timer = Loop.Timer.NONE;
@@ -70,9 +59,7 @@ final class NodeConnection implements Transport.Listener {
     private long silenceNanos;
 
     private long greetedNanos;
-    private long lastCallId;
     private long silentSince;
-    private int version = ProtocolLimits.VERSION;
 
     /**
      * The version of the members that this node has named, or 0. Not kept for other connections:
@@ -107,6 +94,7 @@ final class NodeConnection implements Transport.Listener {
     NodeConnection(Loop loop, LeaderLink.Settings settings, Owner owner) {
         this.loop = loop;
         hello = settings.hello();
+        calls = new Conversation<>(hello);
         silenceNanos = settings.silenceNanos();
         this.owner = owner;
     }
@@ -142,11 +130,10 @@ final class NodeConnection implements Transport.Listener {
             return;
         }
         if (!(response instanceof Response.Welcome welcome)) {
-            owner.failed("does not accept this client: " + ResponseText.of(response));
+            owner.failed("does not accept this client: " + FailureText.of(response));
             return;
         }
         isGreeted = true;
-        version = welcome.version();
         greetedNanos = loop.nanoTime();
         long farNanos = Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (greetedNanos - sentNanos));
         silenceNanos = Math.max(silenceNanos, farNanos);
@@ -171,25 +158,24 @@ final class NodeConnection implements Transport.Listener {
             return;
         }
         long now = loop.nanoTime();
-        if (request.requiredVersion() > version) {
-            loop.execute(() -> handler.answered(TOO_OLD, now));
+        if (!calls.understands(request)) {
+            loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
             return;
         }
-        if (calls.isEmpty()) {
+        if (calls.unanswered().isEmpty()) {
             silentSince = now;
         }
-        lastCallId++;
         Request asked =
                 request instanceof Request.AcquireWithExtras with ? with.acquire() : request;
         boolean isTry = asked instanceof Request.Acquire acquire && !acquire.queue();
-        calls.put(lastCallId, new Call(handler, now, isTry));
+        long callId = calls.begin(new Call(handler, now, isTry));
         if (isGreeted && !isWatched) {
             watch(silenceNanos);
         }
         connection.send(
                 new RequestFrame(
                         ProtocolLimits.DEFAULT_GROUP,
-                        lastCallId,
+                        callId,
                         understood(request),
                         asksForMembers(request) ? knownMembers : RequestFrame.NOT_ASKED,
                         0));
@@ -197,7 +183,8 @@ final class NodeConnection implements Transport.Listener {
 
     /** An old node grants the lock without caching. */
     private Request understood(Request request) {
-        if (version < FIRST_WITH_OPTIONAL_FIELDS && request instanceof Request.Acquire acquire) {
+        if (calls.version() < FIRST_WITH_OPTIONAL_FIELDS
+                && request instanceof Request.Acquire acquire) {
             return new Request.Acquire(
                     acquire.session(),
                     acquire.number(),
@@ -210,13 +197,13 @@ final class NodeConnection implements Transport.Listener {
 
     /** Clients with a session send keep-alives, and those without one can only describe locks. */
     private boolean asksForMembers(Request request) {
-        return version >= FIRST_WITH_OPTIONAL_FIELDS
+        return calls.version() >= FIRST_WITH_OPTIONAL_FIELDS
                 && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
     }
 
     /** Drops the requests so far: they get no answer. */
     void dropCalls() {
-        calls.clear();
+        calls.unanswered().clear();
     }
 
     @Override
@@ -240,7 +227,7 @@ final class NodeConnection implements Transport.Listener {
         } else if (frame.isPush()) {
             owner.pushed(response);
         } else {
-            Call call = calls.remove(frame.callId());
+            Call call = calls.end(frame);
             if (call != null) {
                 call.handler.answered(response, call.sentNanos);
             }
@@ -261,7 +248,7 @@ final class NodeConnection implements Transport.Listener {
     /** Closes the connection without telling the owner. */
     void close() {
         timer.cancel();
-        calls.clear();
+        dropCalls();
         if (connection != null) {
             connection.close();
         }
@@ -282,11 +269,11 @@ final class NodeConnection implements Transport.Listener {
     private void checkSilence(long due) {
         isWatched = false;
         long now = loop.nanoTime();
-        if (calls.isEmpty()) {
+        if (calls.unanswered().isEmpty()) {
             return;
         }
         long left =
-                calls.values().stream()
+                calls.unanswered().stream()
                         .mapToLong(call -> dueInNanos(call, now))
                         .min()
                         .orElseThrow();

@@ -1,7 +1,7 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.connection.FrameChannel;
 import io.raftlock.protocol.RequestFrame;
-import io.raftlock.protocol.ResponseFrame;
 
 /** Connections to nodes. All calls and events are on the client's loop. */
 public interface Transport {
@@ -24,12 +24,5 @@ public interface Transport {
     }
 
     /** Receives the events of a connection. */
-    interface Listener {
-        void connected();
-
-        void received(ResponseFrame frame);
-
-        /** The connection failed or was closed. This is the last event. */
-        void closed(String reason);
-    }
+    interface Listener extends FrameChannel.Listener {}
 }

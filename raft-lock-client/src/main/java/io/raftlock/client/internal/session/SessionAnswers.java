@@ -3,7 +3,6 @@ package io.raftlock.client.internal.session;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
-import io.raftlock.client.internal.link.ResponseText;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.CancelCall;
 import io.raftlock.client.internal.request.CommandCall;
@@ -12,6 +11,7 @@ import io.raftlock.client.internal.request.NumberedRequest;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RenewCall;
 import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 
@@ -115,7 +115,7 @@ final class SessionAnswers {
             return;
         }
         if (code == ErrorCode.BUSY || code == ErrorCode.TOO_MANY_REQUESTS) {
-            sender.retryBusy(request, ResponseText.of(refused));
+            sender.retryBusy(request, FailureText.of(refused));
         } else if (code == ErrorCode.SESSION_EXPIRED) {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
         } else if (request instanceof AcquireCall call) {

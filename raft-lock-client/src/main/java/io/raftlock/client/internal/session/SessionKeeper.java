@@ -9,11 +9,11 @@ import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.link.LeaderLink;
-import io.raftlock.client.internal.link.ResponseText;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.CommandCall;
 import io.raftlock.client.internal.request.DescribeCalls;
 import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -259,7 +259,7 @@ public final class SessionKeeper
     /** Fails all waiting calls. */
     @Override
     public void refused(ClientSession current, Response.Refused refused) {
-        LOG.debug("the cluster refused to open a session: {}", ResponseText.of(refused));
+        LOG.debug("the cluster refused to open a session: {}", FailureText.of(refused));
         session = null;
         owner.served();
         connection.served();

@@ -5,7 +5,7 @@ import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.link.LeaderLink;
-import io.raftlock.client.internal.link.ResponseText;
+import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
@@ -108,7 +108,7 @@ final class SessionOpener {
 
     private void retryLater(ClientSession session, Response response) {
         if (response instanceof Response.Refused refused) {
-            link.refused(ResponseText.of(refused));
+            link.refused(FailureText.of(refused));
         } else {
             // A leader that has lost its majority and does not know it yet answers like this.
             link.abandon("could not attach to the session");

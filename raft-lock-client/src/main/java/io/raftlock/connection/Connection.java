@@ -1,0 +1,139 @@
+package io.raftlock.connection;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A connection to one node, with any number of requests in flight. It has no timeouts and retries
+ * nothing. When it closes, unanswered requests fail with an {@link IOException} that says why.
+ *
+ * <p>Owned by its event loop, where futures complete. Any thread may open it, ask and close it.
+ */
+public final class Connection {
+    private final EventLoop loop;
+    private final Request.Hello hello;
+    private final Consumer<Response> pushes;
+    private final FrameChannel frames;
+    private final Conversation<CompletableFuture<Response>> conversation;
+    private final CompletableFuture<Response> greeting = new CompletableFuture<>();
+    private final CompletableFuture<IOException> closed = new CompletableFuture<>();
+
+    /**
+     * @param pushes receives the responses that no request asked for
+     */
+    public Connection(EventLoop loop, Request.Hello hello, Consumer<Response> pushes) {
+        this.loop = loop;
+        this.hello = hello;
+        this.pushes = pushes;
+        frames = new FrameChannel(loop, new Events());
+        conversation = new Conversation<>(hello);
+    }
+
+    /**
+     * Starts to connect, and returns the answer to Hello.
+     *
+     * @param node has the remote address, and neither loop nor handler
+     * @param secure adds the handlers for TLS, if any
+     */
+    public CompletableFuture<Response> open(Bootstrap node, Consumer<Channel> secure) {
+        onLoop(() -> frames.connect(node, secure, frames::fail));
+        return greeting;
+    }
+
+    /** Sends a request, whether or not the node understands it. Call it after the Welcome. */
+    public CompletableFuture<Response> ask(Request request) {
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        onLoop(() -> send(request, answer));
+        return answer;
+    }
+
+    private void send(Request request, CompletableFuture<Response> answer) {
+        if (closed.isDone()) {
+            answer.completeExceptionally(closed.join());
+            return;
+        }
+        long callId = conversation.begin(answer);
+        try {
+            frames.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, callId, request));
+        } catch (RuntimeException unencodable) {
+            frames.fail(unencodable);
+        }
+    }
+
+    public Conversation<?> conversation() {
+        return conversation;
+    }
+
+    /** Runs the action when either side closes the connection, before unanswered requests fail. */
+    public void onClose(Runnable action) {
+        CompletableFuture<Void> unused = closed.thenRun(action);
+    }
+
+    public boolean isOpen() {
+        return !closed.isDone();
+    }
+
+    /** Closes the connection without waiting. Requests already made are still sent. */
+    public void close() {
+        onLoop(
+                () -> {
+                    frames.close();
+                    end(new IOException("the connection was closed"));
+                });
+    }
+
+    private void end(IOException reason) {
+        List<CompletableFuture<Response>> answers = List.copyOf(conversation.unanswered());
+        conversation.unanswered().clear();
+        closed.complete(reason);
+        greeting.completeExceptionally(reason);
+        answers.forEach(answer -> answer.completeExceptionally(reason));
+    }
+
+    private void onLoop(Runnable task) {
+        if (loop.inEventLoop()) {
+            task.run();
+        } else {
+            loop.execute(task);
+        }
+    }
+
+    private final class Events implements FrameChannel.Listener {
+        @Override
+        public void connected() {
+            send(hello, greeting);
+        }
+
+        @Override
+        public void received(ResponseFrame frame) {
+            Response response = frame.response();
+            CompletableFuture<Response> answer = conversation.end(frame);
+            if (answer != null) {
+                answer.complete(response);
+            } else if (response instanceof Response.Refused refused
+                    && refused.code() == ErrorCode.MALFORMED) {
+                // The node could not read a call id, and is about to close the connection.
+                frames.fail(FailureText.of(refused), null);
+            } else if (frame.isPush()) {
+                pushes.accept(response);
+            }
+        }
+
+        @Override
+        public void closed(String reason) {
+            end(new IOException(reason, frames.failure()));
+        }
+    }
+}

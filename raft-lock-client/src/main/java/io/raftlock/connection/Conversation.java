@@ -1,0 +1,69 @@
+package io.raftlock.connection;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The protocol state of one connection: the agreed version, and the calls that await an answer. It
+ * does no I/O, so it also runs on a simulated network. Owned by the connection's thread.
+ *
+ * @param <C> what the caller keeps about a call until it is answered
+ */
+public final class Conversation<C> {
+    /** Stands in for the answer to a request that the node would not understand. */
+    public static final Response TOO_OLD =
+            new Response.Refused(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the node is too old for this request: upgrade all nodes");
+
+    /**
+     * Not a map for primitive keys with open addressing: removing the oldest of consecutive keys
+     * moves many others.
+     */
+    private final Map<Long, C> unanswered = new HashMap<>();
+
+    private long lastCallId;
+    private int version;
+
+    public Conversation(Request.Hello hello) {
+        version = hello.minVersion();
+    }
+
+    /** Returns the agreed version, or the oldest one offered until the node has answered Hello. */
+    public int version() {
+        return version;
+    }
+
+    /** Whether the node knows the request. It closes the connection at one that it does not. */
+    public boolean understands(Request request) {
+        return request.requiredVersion() <= version;
+    }
+
+    /** Registers a call, and returns the call id for its frame. */
+    public long begin(C call) {
+        unanswered.put(++lastCallId, call);
+        return lastCallId;
+    }
+
+    /** Removes and returns the call that the frame answers; null if none awaits it. */
+    public @Nullable C end(ResponseFrame frame) {
+        C call = unanswered.remove(frame.callId());
+        if (call != null && frame.response() instanceof Response.Welcome welcome) {
+            version = welcome.version();
+        }
+        return call;
+    }
+
+    /** Returns a live view of the unanswered calls. Clearing it drops their answers. */
+    public Collection<C> unanswered() {
+        return unanswered.values();
+    }
+}

@@ -1,0 +1,68 @@
+package io.raftlock.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.DecoderException;
+import io.raftlock.protocol.Response;
+import io.raftlock.tls.TlsFailure;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.UnknownHostException;
+import java.util.Objects;
+
+/**
+ * Says why a node is of no use, without naming it. A node has up to three ports, so the texts point
+ * out a wrong one.
+ */
+public final class FailureText {
+    private static final String WRONG_PORT = "does not speak the lock protocol";
+    private static final String ADVICE = "; clients need the client address of a node";
+
+    /** The first byte of what a TLS server says to a caller without TLS. */
+    private static final byte TLS_ALERT = 21;
+
+    /** "HTTP", the first bytes of every HTTP response. */
+    private static final int HTTP_BYTES = 0x48545450;
+
+    private FailureText() {}
+
+    /** Describes an answer other than the expected one. */
+    public static String of(Response answer) {
+        return answer instanceof Response.Refused refused
+                ? refused.code() + " " + refused.message()
+                : "unexpected answer " + answer.kind();
+    }
+
+    static String of(Throwable failure) {
+        if (TlsFailure.isCause(failure) || TlsFailure.isClosed(failure)) {
+            return TlsFailure.sentence(failure);
+        }
+        if (failure instanceof DecoderException) {
+            return WRONG_PORT + ADVICE;
+        }
+        return failure instanceof UnknownHostException
+                ? "unknown host"
+                : Objects.toString(failure.getMessage(), failure.getClass().getSimpleName());
+    }
+
+    /** Returns null unless the first bytes from a port show that it is the wrong one. */
+    static @Nullable String ofFirstBytes(ByteBuf bytes, boolean isEncrypted) {
+        int start = bytes.readerIndex();
+        if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == HTTP_BYTES) {
+            return WRONG_PORT + ": it speaks HTTP, as the admin address of a node does" + ADVICE;
+        }
+        if (!isEncrypted && bytes.isReadable() && bytes.getByte(start) == TLS_ALERT) {
+            return "speaks TLS, which this client is not configured for; give its builder"
+                    + " tls(...), or a command --ca";
+        }
+        return null;
+    }
+
+    /** Describes a port that closed the connection before it sent anything. */
+    static String ofSilentClose(boolean isEncrypted) {
+        return "closed the connection without an answer, as "
+                + (isEncrypted
+                        ? "a node without TLS does"
+                        : "the raft address of a node does" + ADVICE);
+    }
+}

@@ -1,0 +1,218 @@
+package io.raftlock.connection;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.tls.TlsFailure;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Frames to and from one node over a Netty channel, with or without TLS. All frames sent in one
+ * turn of the event loop are written at once. Owned by that loop.
+ */
+public class FrameChannel {
+    private static final int FIRST_BUFFER_BYTES = 4 * 1024;
+
+    /** A buffer with more than this is written without waiting for further frames. */
+    private static final int FULL_BUFFER_BYTES = 64 * 1024;
+
+    private final EventLoop loop;
+    private final Listener listener;
+    private @Nullable Channel channel;
+    private @Nullable SslHandler tls;
+    private @Nullable ByteBuf unsent;
+    private @Nullable Throwable failure;
+    private boolean hasReceived;
+    private boolean isFlushScheduled;
+    private boolean isClosed;
+
+    /** Receives the events of a channel. */
+    public interface Listener {
+        /** The connection is established, and the TLS handshake is complete if there is one. */
+        void connected();
+
+        void received(ResponseFrame frame);
+
+        /** The connection failed or was closed. This is the last event. */
+        void closed(String reason);
+    }
+
+    public FrameChannel(EventLoop loop, Listener listener) {
+        this.loop = loop;
+        this.listener = listener;
+    }
+
+    /**
+     * Starts to connect. Nothing is called back before this method returns.
+     *
+     * @param node has the remote address, and gets this channel's loop and handlers
+     * @param secure adds the handlers for TLS, if any
+     * @param ifUnreachable tries another address, or calls {@link #fail}
+     */
+    public void connect(
+            Bootstrap node, Consumer<Channel> secure, Consumer<Throwable> ifUnreachable) {
+        ChannelInitializer<Channel> handlers =
+                new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel opening) {
+                        channel = opening;
+                        opening.pipeline().addLast(new PortCheck());
+                        secure.accept(opening);
+                        tls = opening.pipeline().get(SslHandler.class);
+                        FramePipeline.addClientHandlers(opening.pipeline());
+                        opening.pipeline().addLast(new Receiver());
+                    }
+                };
+        ChannelFuture connecting = node.group(loop).handler(handlers).connect();
+        if (connecting.cause() != null) {
+            // For example because of too many open files: listeners would run on another thread.
+            loop.execute(() -> ifUnreachable.accept(connecting.cause()));
+            return;
+        }
+        ChannelFuture unused =
+                connecting.addListener(
+                        done -> {
+                            if (!done.isSuccess()) {
+                                ifUnreachable.accept(done.cause());
+                            } else if (tls == null && !isClosed) {
+                                listener.connected();
+                            }
+                        });
+    }
+
+    public void send(RequestFrame frame) {
+        if (isClosed || channel == null) {
+            return;
+        }
+        if (unsent == null) {
+            unsent = channel.alloc().ioBuffer(FIRST_BUFFER_BYTES);
+        }
+        FramePipeline.writeFrame(frame, unsent);
+        if (unsent.readableBytes() > FULL_BUFFER_BYTES) {
+            flush();
+        } else if (!isFlushScheduled) {
+            // After the tasks already queued on the loop, which may have more to send.
+            isFlushScheduled = true;
+            loop.execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        isFlushScheduled = false;
+        ByteBuf frames = unsent;
+        unsent = null;
+        if (frames == null) {
+            return;
+        }
+        if (isClosed || channel == null) {
+            frames.release();
+        } else {
+            ChannelFuture unused = channel.writeAndFlush(frames);
+        }
+    }
+
+    /** Whether the node has been shown a certificate. */
+    public boolean showsCertificate() {
+        return tls != null && tls.engine().getSession().getLocalCertificates() != null;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns the exception that closed the channel, if one did. */
+    @Nullable Throwable failure() {
+        return failure;
+    }
+
+    /** Closes the channel without telling the listener. */
+    public void close() {
+        // Frames already handed over, such as the end of a session, are still sent.
+        flush();
+        isClosed = true;
+        if (channel != null) {
+            ChannelFuture unused = channel.close();
+        }
+    }
+
+    /** Closes the channel, and tells the listener why. */
+    public void fail(Throwable cause) {
+        fail(FailureText.of(cause), cause);
+    }
+
+    void fail(String reason, @Nullable Throwable cause) {
+        if (!isClosed) {
+            isClosed = true;
+            failure = cause;
+            close();
+            listener.closed(reason);
+        }
+    }
+
+    /** The first handler, until the first bytes arrive. */
+    private final class PortCheck extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            hasReceived = true;
+            ByteBuf bytes = (ByteBuf) message;
+            String wrongPort = FailureText.ofFirstBytes(bytes, tls != null);
+            if (wrongPort == null) {
+                ctx.pipeline().remove(this);
+                ctx.fireChannelRead(bytes);
+            } else {
+                bytes.release();
+                fail(wrongPort, null);
+            }
+        }
+    }
+
+    private final class Receiver extends SimpleChannelInboundHandler<ResponseFrame> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, ResponseFrame frame) {
+            if (!isClosed) {
+                listener.received(frame);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake && !isClosed) {
+                if (handshake.isSuccess()) {
+                    listener.connected();
+                } else {
+                    exceptionCaught(ctx, handshake.cause());
+                }
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            fail(hasReceived ? "closed by the node" : FailureText.ofSilentClose(tls != null), null);
+        }
+
+        /** A port that closes before it has read everything resets the connection. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (!hasReceived && cause instanceof IOException && !TlsFailure.isCause(cause)) {
+                fail(FailureText.ofSilentClose(tls != null), cause);
+            } else {
+                fail(cause);
+            }
+        }
+    }
+}
