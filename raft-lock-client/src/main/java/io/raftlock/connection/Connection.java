@@ -72,6 +72,7 @@ public final class Connection {
         }
     }
 
+    /** Returns the protocol state. Its version does not change after the Welcome. */
     public Conversation<?> conversation() {
         return conversation;
     }

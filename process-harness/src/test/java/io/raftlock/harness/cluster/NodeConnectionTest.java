@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -41,6 +42,17 @@ class NodeConnectionTest {
             for (int i = 0; i < 3; i++) {
                 assertThat(PlainSession.open(connection, BOUND, "test")).succeedsWithin(BOUND);
             }
+        }
+    }
+
+    @Test
+    void aRequestThatCannotBeEncodedFailsAtOnceAndClosesTheConnection() throws Exception {
+        Request huge = new Request.DescribeCaller("x".repeat(ProtocolLimits.MAX_FRAME_BYTES));
+        try (ScriptedNode node = ScriptedNode.withAnswer(OPENED);
+                NodeConnection connection = NodeConnection.open(node.address(), BOUND)) {
+            assertThatThrownBy(() -> connection.call(huge))
+                    .hasRootCauseInstanceOf(IllegalArgumentException.class);
+            assertThat(connection.isOpen()).isFalse();
         }
     }
 
