@@ -22,7 +22,7 @@ final class LeaderConnection {
 
     private final Nodes nodes;
     private final Random random;
-    private @Nullable NodeAddress leader;
+    private @Nullable String leader;
     private @Nullable NodeConnection connection;
     private boolean attached;
     private long sentNanos;
@@ -105,7 +105,7 @@ final class LeaderConnection {
         Response answer = await(to, request);
         if (answer instanceof Response.NotLeader elsewhere) {
             disconnect();
-            leader = NodeAddress.parse(elsewhere.leaderAddress()).orElse(null);
+            leader = elsewhere.leaderAddress().isEmpty() ? null : elsewhere.leaderAddress();
         } else if (NumberedSession.isRefusedAs(ErrorCode.DENIED, answer)) {
             disconnect();
         }
@@ -124,7 +124,7 @@ final class LeaderConnection {
     private NodeConnection connected() throws IOException {
         NodeConnection now = connection;
         if (now == null) {
-            NodeAddress to = leader == null ? nodes.any(random) : leader;
+            String to = leader == null ? nodes.any(random) : leader;
             // If this node cannot be reached, ask any node next time.
             leader = null;
             now = nodes.connect(to);

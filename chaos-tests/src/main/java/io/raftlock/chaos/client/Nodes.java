@@ -11,23 +11,14 @@ import java.util.Random;
 final class Nodes {
     private static final Duration CONNECT_BOUND = Duration.ofSeconds(1);
 
-    private final List<NodeAddress> addresses;
+    private final List<String> addresses;
 
-    /**
-     * @throws IllegalArgumentException if an endpoint is not host:port
-     */
+    /** Takes the client addresses of the nodes, as host:port. */
     Nodes(List<String> endpoints) {
-        addresses =
-                endpoints.stream()
-                        .map(
-                                each ->
-                                        NodeAddress.parse(each)
-                                                .orElseThrow(
-                                                        () -> new IllegalArgumentException(each)))
-                        .toList();
+        addresses = List.copyOf(endpoints);
     }
 
-    NodeAddress any(Random random) {
+    String any(Random random) {
         return addresses.get(random.nextInt(addresses.size()));
     }
 
@@ -36,7 +27,7 @@ final class Nodes {
      *
      * @throws IOException if this does not succeed within about a second
      */
-    NodeConnection connect(NodeAddress node) throws IOException {
-        return NodeConnection.open(node.host() + ":" + node.port(), CONNECT_BOUND);
+    NodeConnection connect(String node) throws IOException {
+        return NodeConnection.open(node, CONNECT_BOUND);
     }
 }
