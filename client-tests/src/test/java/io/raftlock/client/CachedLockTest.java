@@ -3,8 +3,6 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.internal.bridge.Descriptions;
-import io.raftlock.client.internal.session.LockCache;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -16,7 +14,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
@@ -182,15 +179,11 @@ class CachedLockTest extends CachingClient {
 
     @Test
     void theLockOfAnElectionIsNotCached() throws Exception {
-        try (SimulatedCandidate candidate =
-                new SimulatedCandidate(client, "k", loop, UNCACHED.cacheFor(CACHE_TIME))) {
-            loop.advance(Duration.ofSeconds(1));
-            assertThat(lastAcquire().lock().terms().isCached()).isFalse();
-            candidate.tick();
-            candidate.campaign.startResigning();
-            candidate.tick();
-            loop.advance(ROUND_TRIP);
-        }
+        Candidate candidate = client.election("k").lead(token -> {}, UNCACHED.cacheFor(CACHE_TIME));
+        loop.threads.tickAll();
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(lastAcquire().lock().terms().isCached()).isFalse();
+        thread.run(candidate::resign);
     }
 
     @Test
@@ -272,7 +265,7 @@ class CachedLockTest extends CachingClient {
         assertThat(info.isCached()).isTrue();
         long last = info.lastToken().value();
         assertThat(List.of(first.value() - 1, first.value(), second.value(), last, last + 1))
-                .map(token -> Descriptions.status(new FencingToken(token), Optional.of(info)))
+                .map(token -> thread.call(() -> client.validate("k", new FencingToken(token))))
                 .containsExactly(
                         TokenStatus.STALE,
                         TokenStatus.CURRENT,
@@ -321,7 +314,7 @@ class CachedLockTest extends CachingClient {
     @Test
     void theOldestOfTooManyLocksGoesBack() {
         cache();
-        for (int more = 1; more < LockCache.MAX_LOCKS; more++) {
+        for (int more = 1; more < 10_000; more++) {
             client.lock("k" + more).acquireAsync().thenAccept(LockGrant::releaseAsync);
         }
         loop.advance(ROUND_TRIP.multipliedBy(5));

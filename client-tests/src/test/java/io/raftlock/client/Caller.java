@@ -2,16 +2,12 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.client.internal.base.CallPromise;
-
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -19,13 +15,11 @@ import java.util.stream.Stream;
  * only when the thread has nothing left to do before time moves.
  */
 final class Caller implements AutoCloseable {
-    private static final long REAL_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(Patience.SECONDS);
     private static final int MOST_STEPS = 100_000;
 
     private final SimulatedLoop loop;
     private final SynchronousQueue<FutureTask<?>> handedOver = new SynchronousQueue<>();
     private final Thread thread;
-    private FutureTask<?> last = new FutureTask<>(() -> null);
 
     /** Makes plain threads, and virtual ones where there are such. */
     static Stream<ThreadFactory> factories() {
@@ -56,6 +50,7 @@ final class Caller implements AutoCloseable {
             try {
                 FutureTask<?> next = handedOver.take();
                 next.run();
+                loop.threads.done();
                 goOn = !next.isCancelled();
             } catch (InterruptedException late) {
                 // It hit after the call was over.
@@ -65,8 +60,9 @@ final class Caller implements AutoCloseable {
 
     /** Starts the call and returns when it waits or is over. */
     <T> FutureTask<T> start(Callable<T> call) throws InterruptedException {
+        settle();
         FutureTask<T> task = new FutureTask<>(call);
-        last = task;
+        loop.threads.running(thread);
         handedOver.put(task);
         settle();
         return task;
@@ -87,21 +83,18 @@ final class Caller implements AutoCloseable {
 
     /** Moves the time until the call is over. */
     <T> T finish(FutureTask<T> call) throws Exception {
-        for (int step = 0; step < MOST_STEPS && !call.isDone(); step++) {
-            loop.advance(Duration.ofMillis(1));
-            tick();
-        }
-        assertThat(call.isDone()).as("the call came back").isTrue();
-        return call.get();
+        return finish(call, Duration.ofMillis(1));
     }
 
     /** Returns what comes of a call whose time is over now: time stands still. */
     <T> T finishNow(FutureTask<T> call) throws Exception {
-        long start = System.nanoTime();
-        while (!call.isDone() && System.nanoTime() - start < REAL_LIMIT_NANOS) {
-            loop.settle();
-            LockSupport.unpark(thread);
-            Thread.yield();
+        return finish(call, Duration.ZERO);
+    }
+
+    private <T> T finish(FutureTask<T> call, Duration step) throws Exception {
+        for (int steps = 0; steps < MOST_STEPS && !call.isDone(); steps++) {
+            loop.advance(step);
+            tick();
         }
         assertThat(call.isDone()).as("the call came back").isTrue();
         return call.get();
@@ -113,39 +106,12 @@ final class Caller implements AutoCloseable {
 
     /** Waits until the thread waits in a call of the client for time to move, or is idle. */
     void settle() {
-        long start = System.nanoTime();
-        while (!isQuiet()) {
-            if (System.nanoTime() - start > REAL_LIMIT_NANOS) {
-                throw new AssertionError("the calling thread does not come to rest");
-            }
-            Thread.yield();
-        }
+        loop.threads.settle(thread);
     }
 
     /** Lets the thread see the time as it is now, in case it waits for a deadline of its own. */
     void tick() {
-        loop.watch(thread);
-        long start = System.nanoTime();
-        LockSupport.unpark(thread);
-        while (!last.isDone() && !(hasSeenTheTime() && isQuiet())) {
-            if (System.nanoTime() - start > REAL_LIMIT_NANOS) {
-                throw new AssertionError("the calling thread does not come to rest");
-            }
-            Thread.yield();
-        }
-        loop.unwatch(thread);
-    }
-
-    /** A thread that waits for no deadline need not see it. */
-    private boolean hasSeenTheTime() {
-        return thread.getState() == Thread.State.WAITING || loop.hasSeenTheTime(thread);
-    }
-
-    private boolean isQuiet() {
-        return last.isDone()
-                || (LockSupport.getBlocker(thread) instanceof CallPromise<?> promise
-                        && !promise.isSettled()
-                        && !thread.isInterrupted());
+        loop.threads.tick(thread);
     }
 
     @Override

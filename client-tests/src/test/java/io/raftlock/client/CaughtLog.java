@@ -19,10 +19,11 @@ public final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
     /**
+     * @param source the name of the class below {@code io.raftlock.client.internal}
      * @param level the least that is caught
      */
-    public CaughtLog(Class<?> of, Level level) {
-        logger = (Logger) LoggerFactory.getLogger(of);
+    public CaughtLog(String source, Level level) {
+        logger = (Logger) LoggerFactory.getLogger("io.raftlock.client.internal." + source);
         this.level = level;
     }
 

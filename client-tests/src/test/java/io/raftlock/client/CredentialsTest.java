@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.link.CredentialsCheck;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
@@ -22,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 class CredentialsTest extends SimulatedClient {
     private static final Response WRONG = new Response.Refused(ErrorCode.DENIED, "wrong secret");
 
-    @RegisterExtension final CaughtLog log = new CaughtLog(CredentialsCheck.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("link.CredentialsCheck", Level.WARN);
 
     private final RaftLockClient billing =
             build(builder().credentials(new Credentials("billing", "old")), 2);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -18,7 +17,7 @@ import java.time.Duration;
 class ForcedReleaseTest extends CachingClient {
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    @RegisterExtension final CaughtLog log = new CaughtLog(Hold.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("hold.Hold", Level.WARN);
 
     private LockGrant plainGrant() {
         return soon(lock.acquireAsync(UNCACHED));

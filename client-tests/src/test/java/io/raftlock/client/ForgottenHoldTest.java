@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.hold.Hold;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,7 +14,7 @@ import java.util.function.BooleanSupplier;
 
 /** Nobody is left who could release a lock: the log says so once, and the lock stays held. */
 class ForgottenHoldTest extends SimulatedClient {
-    @RegisterExtension final CaughtLog log = new CaughtLog(Hold.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("hold.Hold", Level.WARN);
 
     private List<String> warnings() {
         assertThat(log.events()).allMatch(event -> event.getLevel() == Level.WARN);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 
 import io.raftlock.client.internal.bridge.Platform;
-import io.raftlock.client.internal.calls.HeldGrant;
 import io.raftlock.client.internal.link.IoThreads;
 import io.raftlock.client.internal.link.NettyLoop;
 
@@ -18,7 +17,7 @@ import java.util.List;
 
 /** What the handles of all kinds of lock tell about themselves and their holders. */
 class HandlesTest extends ThreadedClient {
-    @RegisterExtension final CaughtLog log = new CaughtLog(HeldGrant.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("calls.HeldGrant", Level.WARN);
 
     private static List<Object> handles(RaftLockClient of, String name) {
         return List.of(

@@ -2,8 +2,6 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.client.internal.base.CallPromise;
-import io.raftlock.client.internal.locks.Role;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -29,33 +27,31 @@ class LeaderElectionTest extends SimulatedClient {
 
     private final List<SimulatedCandidate> candidates = new ArrayList<>();
 
-    private SimulatedCandidate candidate() throws InterruptedException {
+    private SimulatedCandidate candidate() {
         return candidate(AcquireOptions.defaults());
     }
 
-    private SimulatedCandidate candidate(AcquireOptions options) throws InterruptedException {
+    private SimulatedCandidate candidate(AcquireOptions options) {
         SimulatedCandidate added =
-                new SimulatedCandidate(newClient(candidates.size() + 9L), "k", loop, options);
+                new SimulatedCandidate(newClient(candidates.size() + 9L), options);
         candidates.add(added);
         run(Duration.ofMillis(100));
         return added;
     }
 
     @AfterEach
-    void endThreads() throws InterruptedException {
-        candidates.forEach(each -> each.campaign.startResigning());
+    void endThreads() {
+        candidates.forEach(each -> each.campaign.resignAsync());
+        close(client);
         run(TTL.plusSeconds(2));
-        for (SimulatedCandidate each : candidates) {
-            assertThat(each.leads).isFalse();
-            each.close();
-        }
+        assertThat(candidates).noneMatch(each -> each.leads);
     }
 
     /** Moves the time in steps, after each of which all candidates come to rest. */
     private void run(Duration time) {
         for (long end = loop.nanoTime() + time.toNanos(); loop.nanoTime() - end < 0; ) {
             loop.advance(STEP);
-            candidates.forEach(SimulatedCandidate::tick);
+            loop.threads.tickAll();
             assertThat(candidates.stream().filter(each -> each.leads).count())
                     .as("leaders")
                     .isLessThanOrEqualTo(1);
@@ -75,7 +71,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aResigningLeaderIsRevokedBeforeTheNextOneIsElected() throws Exception {
+    void aResigningLeaderIsRevokedBeforeTheNextOneIsElected() {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
         assertThat(first.events).containsExactly("elected");
@@ -95,7 +91,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aLeaderStepsDownAtOnceWhenAnOperatorFreesItsLock() throws Exception {
+    void aLeaderStepsDownAtOnceWhenAnOperatorFreesItsLock() {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
         server.forceRelease("k", TTL, "");
@@ -105,7 +101,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aLeaderThatIsCutOffIsRevokedByItsOwnClockBeforeTheNextOneIsElected() throws Exception {
+    void aLeaderThatIsCutOffIsRevokedByItsOwnClockBeforeTheNextOneIsElected() {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
         cutOff(Set.of(first.client.sessionId().orElseThrow()));
@@ -119,7 +115,7 @@ class LeaderElectionTest extends SimulatedClient {
         run(Duration.ofSeconds(1));
         assertThat(second.events).containsExactly("elected");
         cutOff(Set.of());
-        second.campaign.startResigning();
+        second.campaign.resignAsync();
         run(Duration.ofSeconds(3));
         assertThat(first.events)
                 .as("campaigns again")
@@ -127,7 +123,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aWaitingCandidateThatResignsLeavesTheQueue() throws Exception {
+    void aWaitingCandidateThatResignsLeavesTheQueue() {
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
         assertThat(server.waiters("k")).isEqualTo(1);
@@ -140,7 +136,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aListenerCanResignAndMayThrow() throws Exception {
+    void aListenerCanResignAndMayThrow() {
         server.strangerLocks("k");
         SimulatedCandidate first = candidate();
         SimulatedCandidate second = candidate();
@@ -162,42 +158,35 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     /** Starts a candidate that leads for as long as the task runs. */
-    private SimulatedCandidate worker(LeaderTask task) throws InterruptedException {
-        SimulatedCandidate added =
-                new SimulatedCandidate(
-                        client,
-                        "k",
-                        loop,
-                        AcquireOptions.defaults(),
-                        unused -> new Role.Working(task, new Random(1)));
-        candidates.add(added);
+    private Candidate worker(LeaderTask task) {
+        Candidate added = client.election("k").lead(task);
         run(Duration.ofMillis(100));
         return added;
     }
 
     @Test
-    void aLeaderWhoseTaskThrowsStepsDown() throws Exception {
-        SimulatedCandidate failing =
+    void aLeaderWhoseTaskThrowsStepsDown() {
+        Candidate failing =
                 worker(
                         token -> {
                             throw new IOException("thrown by a test");
                         });
         assertThat(cluster.count(Request.Release.class)).isOne();
-        assertThat(failing.campaign.isLeader()).isFalse();
+        assertThat(failing.isLeader()).isFalse();
         assertThat(candidate().leads).isTrue();
         run(Duration.ofSeconds(1));
         assertThat(server.waiters("k")).as("campaigns again").isOne();
     }
 
     @Test
-    void thePausesOfATaskThatEndsEarlyGrowUntilItRunsForLong() throws Exception {
+    void thePausesOfATaskThatEndsEarlyGrowUntilItRunsForLong() {
         List<Long> starts = new ArrayList<>();
         worker(
                 token -> {
                     starts.add(loop.nanoTime());
                     if (starts.size() == 8) {
-                        CallPromise.forThisThread(loop)
-                                .await(loop, loop.nanoTime() + Duration.ofSeconds(30).toNanos());
+                        assertThat(client.latch("never", 1).await(Duration.ofSeconds(30)))
+                                .isFalse();
                     }
                 });
         run(Duration.ofSeconds(125));
@@ -214,7 +203,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aLongestHoldMakesLeadersTakeTurns() throws Exception {
+    void aLongestHoldMakesLeadersTakeTurns() {
         AcquireOptions term = AcquireOptions.defaults().maxHold(Duration.ofSeconds(5));
         SimulatedCandidate first = candidate(term);
         SimulatedCandidate second = candidate(term);
@@ -224,7 +213,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void aCandidateThatIsRefusedTriesAgain() throws Exception {
+    void aCandidateThatIsRefusedTriesAgain() {
         cluster.answersInstead =
                 request ->
                         request instanceof Request.Acquire
@@ -239,7 +228,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void closingTheClientRevokesItsLeader() throws Exception {
+    void closingTheClientRevokesItsLeader() {
         SimulatedCandidate first = candidate();
         close(first.client);
         run(STEP.multipliedBy(5));
@@ -252,7 +241,7 @@ class LeaderElectionTest extends SimulatedClient {
      * revocations alternate.
      */
     @Test
-    void underRandomFaultsThereIsNeverMoreThanOneLeader() throws Exception {
+    void underRandomFaultsThereIsNeverMoreThanOneLeader() {
         Random random = new Random(5);
         for (int number = 0; number < 5; number++) {
             candidate();
@@ -288,7 +277,7 @@ class LeaderElectionTest extends SimulatedClient {
     }
 
     @Test
-    void anObserverSeesEachLeader() throws Exception {
+    void anObserverSeesEachLeader() {
         List<Optional<String>> seen = new ArrayList<>();
         LeaderElection election = client.election("k");
         LeaderElection.Observation observation =
@@ -300,7 +289,7 @@ class LeaderElectionTest extends SimulatedClient {
         run(Duration.ofSeconds(5));
         assertThat(seen).containsExactly(Optional.empty(), Optional.of("10.0.0.1"));
         cluster.killAll();
-        first.campaign.startResigning();
+        first.campaign.resignAsync();
         run(Duration.ofSeconds(2));
         for (int node = 0; node < 3; node++) {
             cluster.restart(node);
@@ -309,7 +298,7 @@ class LeaderElectionTest extends SimulatedClient {
         run(Duration.ofSeconds(5));
         assertThat(seen).hasSize(3).endsWith(Optional.of("10.0.0.2"));
         observation.close();
-        second.campaign.startResigning();
+        second.campaign.resignAsync();
         run(Duration.ofSeconds(3));
         assertThat(seen).hasSize(3);
     }

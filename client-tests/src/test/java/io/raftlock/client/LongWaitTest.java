@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.session.LongWaits;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,7 +15,7 @@ import java.util.concurrent.FutureTask;
 class LongWaitTest extends SimulatedClient {
     private static final Duration THRESHOLD = Duration.ofSeconds(30);
 
-    @RegisterExtension final CaughtLog log = new CaughtLog(LongWaits.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("session.LongWaits", Level.WARN);
 
     @Test
     void oneWarningNamesTheLockTheTimeThePlaceAndTheHolder() {
@@ -91,15 +89,15 @@ class LongWaitTest extends SimulatedClient {
         server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP);
         assertThat(valueOf(ends).isHeld()).isTrue();
-        try (SimulatedCandidate candidate =
-                        new SimulatedCandidate(client, "k", loop, AcquireOptions.defaults());
-                Caller thread = new Caller(loop)) {
+        Candidate candidate = client.election("k").lead(token -> {});
+        loop.threads.tickAll();
+        try (Caller thread = new Caller(loop)) {
             FutureTask<Boolean> waits =
                     thread.start(() -> client.latch("latch", 1).await(THRESHOLD.multipliedBy(2)));
             loop.advance(THRESHOLD.multipliedBy(2));
             assertThat(thread.finish(waits)).isFalse();
             assertThat(server.waiters("k")).isOne();
-            candidate.campaign.startResigning();
+            candidate.resignAsync();
         }
         assertThat(log.lines()).isEmpty();
     }

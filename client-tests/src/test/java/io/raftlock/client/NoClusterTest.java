@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.link.SearchLog;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -25,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /** No node answers: every call ends in its time all the same. */
 class NoClusterTest extends SimulatedClient {
-    @RegisterExtension final CaughtLog log = new CaughtLog(SearchLog.class, Level.INFO);
+    @RegisterExtension final CaughtLog log = new CaughtLog("link.SearchLog", Level.INFO);
 
     @Test
     void aTryWhileTheClusterIsDownEndsInTime() {

@@ -11,8 +11,7 @@ public final class Patience {
 
     private Patience() {}
 
-    /** Waits for the latch; an interrupt ends the wait. */
-    /** As a callback that blocks does. */
+    /** Waits for the latch, as a callback that blocks does; an interrupt ends the wait. */
     public static void await(CountDownLatch latch) {
         try {
             latch.await();

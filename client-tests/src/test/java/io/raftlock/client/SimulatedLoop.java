@@ -1,13 +1,12 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Loop;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
@@ -16,14 +15,13 @@ import java.util.concurrent.Executor;
  * Other threads may hand tasks over, which run when the test moves the time.
  */
 public final class SimulatedLoop implements Loop {
+    final SimulatedThreads threads = new SimulatedThreads();
+
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
-    private final Queue<Runnable> callbacks = new ArrayDeque<>();
+    private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
     private volatile long now = Long.MAX_VALUE - Duration.ofSeconds(3).toNanos();
     private long sequence;
     private volatile Thread inLoop;
-
-    /** When those threads last read the clock that {@link #watch} was called for. */
-    private final Map<Thread, Long> lastReads = new ConcurrentHashMap<>();
 
     private final class Task implements Comparable<Task> {
         private final Runnable work;
@@ -44,31 +42,13 @@ public final class SimulatedLoop implements Loop {
     }
 
     /** Runs the users' code between the loop's tasks, not on the loop. */
-    Executor callbackExecutor() {
+    public Executor callbackExecutor() {
         return callbacks::add;
     }
 
     @Override
     public long nanoTime() {
-        long time = now;
-        if (!lastReads.isEmpty()) {
-            lastReads.computeIfPresent(Thread.currentThread(), (thread, before) -> time);
-        }
-        return time;
-    }
-
-    void watch(Thread reader) {
-        lastReads.put(reader, now - 1);
-    }
-
-    /** A thread that has ended must not be kept. */
-    void unwatch(Thread reader) {
-        lastReads.remove(reader);
-    }
-
-    /** Whether the thread has read the clock since {@link #watch}. */
-    boolean hasSeenTheTime(Thread reader) {
-        return lastReads.get(reader) == now;
+        return now;
     }
 
     @Override
@@ -103,6 +83,30 @@ public final class SimulatedLoop implements Loop {
     @Override
     public boolean inLoop() {
         return Thread.currentThread() == inLoop;
+    }
+
+    @Override
+    public void park(Object blocker, long nanos) {
+        threads.parking((CallPromise<?>) blocker, nanos != Long.MAX_VALUE);
+        Loop.super.park(blocker, nanos);
+        threads.unparked();
+    }
+
+    @Override
+    public void startThread(String name, Runnable task) {
+        Thread thread =
+                new Thread(
+                        () -> {
+                            try {
+                                task.run();
+                            } finally {
+                                threads.done();
+                            }
+                        },
+                        name);
+        thread.setDaemon(true);
+        threads.running(thread);
+        thread.start();
     }
 
     /** Goes on for others: a client that is closed has to stop its timers itself. */

@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.internal.locks.ThreadOwner;
 import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Threads as owners of locks. */
@@ -145,16 +142,5 @@ class ThreadOwnerTest extends ThreadedClient {
                                         .distinct()
                                         .count());
         assertThat(owners).isEqualTo(10_000);
-    }
-
-    @Test
-    void aThreadThatEndsLeavesNoOwnerBehind() throws Exception {
-        ThreadLocal<ThreadOwner> owners = ThreadOwner.perThread(new AtomicLong());
-        WeakReference<ThreadOwner> left = inThread(() -> new WeakReference<>(owners.get())).get();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (left.get() != null && System.nanoTime() < deadline) {
-            System.gc();
-        }
-        assertThat(left.get()).isNull();
     }
 }

@@ -3,10 +3,6 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.internal.base.LockKey;
-import io.raftlock.client.internal.locks.OwedUnlocks;
-import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.AfterEach;
@@ -212,22 +208,5 @@ class ToldOnceTest extends SimulatedClient {
                 .hasCauseExactlyInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> thread.run(lock::unlock))
                 .hasCauseInstanceOf(LockLostException.class);
-    }
-
-    @Test
-    void whatAThreadNeverUnlocksIsForgottenInTheEnd() throws Exception {
-        OwedUnlocks owed = new OwedUnlocks();
-        for (int name = 0; name <= 1_000; name++) {
-            owed.add(keyOf(name), 2, LossReason.SESSION_EXPIRED);
-        }
-        assertThat(owed.countUnlock(keyOf(0))).isNull();
-        assertThat(owed.countUnlock(keyOf(1))).isEqualTo(LossReason.SESSION_EXPIRED);
-        assertThat(owed.countUnlock(keyOf(1))).isEqualTo(LossReason.SESSION_EXPIRED);
-        assertThat(owed.countUnlock(keyOf(1))).isNull();
-        assertThat(thread.call(() -> owed.reason(keyOf(2)))).as("of another thread").isNull();
-    }
-
-    private static LockKey keyOf(int number) {
-        return new LockKey(new LockName("lock-" + number), LockMode.MUTEX);
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import java.util.List;
 
 class IoThreadsTest {
-    @RegisterExtension final CaughtLog log = new CaughtLog(IoThreads.class, Level.WARN);
+    @RegisterExtension final CaughtLog log = new CaughtLog("link.IoThreads", Level.WARN);
 
     @Test
     void clientsShareThreadsUntilTheLastHasLeft() throws InterruptedException {

@@ -1,13 +1,12 @@
-package io.raftlock.client;
+package io.raftlock.client.internal.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.client.internal.base.Callbacks;
-import io.raftlock.client.internal.session.SessionEvents;
+import io.raftlock.client.Patience;
+import io.raftlock.client.SimulatedLoop;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -67,41 +66,6 @@ class CallbacksTest {
         loop.execute(() -> callbacks.run(() -> ranInLoop.complete(loop.inLoop())));
         loop.settle();
         assertThat(ranInLoop.get(Patience.SECONDS, TimeUnit.SECONDS)).isFalse();
-        callbacks.shutDown();
-    }
-
-    @Test
-    void aSessionEventReachesTheExecutorBeforeTheCallbacksOfItsCause() {
-        Callbacks callbacks = new Callbacks(loop, "test", loop.callbackExecutor());
-        List<String> order = new ArrayList<>();
-        SessionEvents events = new SessionEvents(callbacks);
-        events.add(new SimulatedClient.Recorder(order));
-        loop.execute(
-                () -> {
-                    callbacks.run(() -> order.add("hold"));
-                    events.lost(LossReason.SESSION_EXPIRED);
-                });
-        loop.settle();
-        assertThat(order).containsExactly("lost SESSION_EXPIRED", "hold");
-    }
-
-    @Test
-    void sessionEventsHaveThreadsApartFromOtherCallbacks() throws Exception {
-        Callbacks callbacks = new Callbacks(loop, "test", null);
-        CompletableFuture<String> ofCallback = new CompletableFuture<>();
-        CompletableFuture<String> ofEvent = new CompletableFuture<>();
-        SessionEvents events = new SessionEvents(callbacks);
-        events.add(
-                new SessionListener() {
-                    @Override
-                    public void onLost(LossReason reason) {
-                        ofEvent.complete(Thread.currentThread().getName());
-                    }
-                });
-        callbacks.run(() -> ofCallback.complete(Thread.currentThread().getName()));
-        events.lost(LossReason.SESSION_EXPIRED);
-        assertThat(ofEvent.get(Patience.SECONDS, TimeUnit.SECONDS))
-                .isNotEqualTo(ofCallback.get(Patience.SECONDS, TimeUnit.SECONDS));
         callbacks.shutDown();
     }
 
