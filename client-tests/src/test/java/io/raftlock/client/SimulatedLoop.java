@@ -141,7 +141,7 @@ public final class SimulatedLoop implements Loop {
     }
 
     /** Time passes while this process stands still: nothing runs. */
-    public void pause(Duration time) {
+    public synchronized void pause(Duration time) {
         now += time.toNanos();
     }
 }
