@@ -1,7 +1,5 @@
 package io.raftlock.protocol;
 
-import static io.raftlock.protocol.WireCodec.WIRE;
-
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -21,7 +19,7 @@ public final class MessageCodec {
         out.writeByte(request.kind().code());
         out.writeShort(frame.group());
         out.writeLong(frame.callId());
-        WIRE.write(out, request);
+        WireCodec.writeRequest(out, request);
         if (frame.knownMembers() != RequestFrame.NOT_ASKED) {
             OptionalFields.writeKnownMembers(out, frame.knownMembers());
         }
@@ -42,10 +40,7 @@ public final class MessageCodec {
             Request.Kind kind = Request.Kind.of(in.readUnsignedByte());
             int group = in.readUnsignedShort();
             long callId = in.readLong();
-            Request request =
-                    kind == Request.Kind.ACQUIRE_WITH_OPTIONS
-                            ? AcquireCodec.readWithOptions(in)
-                            : WIRE.read(in, kind.type());
+            Request request = WireCodec.readRequest(in, kind);
             OptionalFields fields = OptionalFields.read(in);
             return new RequestFrame(
                     group,
@@ -62,7 +57,7 @@ public final class MessageCodec {
         Response response = frame.response();
         out.writeByte(response.kind().code());
         out.writeLong(frame.callId());
-        WIRE.write(out, response);
+        WireCodec.writeResponse(out, response);
         ClientAddresses members = frame.members();
         if (members != null) {
             OptionalFields.writeMembers(out, members);
@@ -79,7 +74,7 @@ public final class MessageCodec {
         try {
             Response.Kind kind = Response.Kind.of(in.readUnsignedByte());
             long callId = in.readLong();
-            Response response = WIRE.read(in, kind.type());
+            Response response = WireCodec.readResponse(in, kind);
             OptionalFields fields = OptionalFields.read(in);
             if (fields.firstUnsupported() != 0) {
                 throw new ProtocolException(

@@ -70,12 +70,48 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
         define(Request.Hello.class, WireCodec::readHello, WireCodec::writeHello);
         define(Response.Welcome.class, WireCodec::readWelcome, WireCodec::writeWelcome);
-        define(Request.Acquire.class, AcquireCodec::read, AcquireCodec::write);
         define(Request.TakeUp.class, AcquireCodec::readTakeUp, AcquireCodec::writeTakeUp);
+    }
 
-        // These follow the rule, but are in every use of a lock.
-        define(Request.Release.class, WireCodec::readRelease, WireCodec::writeRelease);
-        define(Response.Granted.class, WireCodec::readGranted, WireCodec::writeGranted);
+    // The messages of every use of a lock take a direct way, without table and reflection.
+
+    static void writeRequest(ByteBuf out, Request request) {
+        if (request instanceof Request.Acquire acquire) {
+            AcquireCodec.write(out, acquire);
+        } else if (request instanceof Request.Release release) {
+            writeRelease(out, release);
+        } else {
+            WIRE.write(out, request);
+        }
+    }
+
+    static Request readRequest(ByteBuf in, Request.Kind kind) {
+        return switch (kind) {
+            case ACQUIRE -> AcquireCodec.read(in);
+            case ACQUIRE_WITH_OPTIONS -> AcquireCodec.readWithOptions(in);
+            case RELEASE -> readRelease(in);
+            default -> WIRE.read(in, kind.type());
+        };
+    }
+
+    static void writeResponse(ByteBuf out, Response response) {
+        if (response instanceof Response.Granted granted) {
+            writeGrant(out, granted.grant());
+            out.writeLong(granted.clockMillis());
+        } else if (response instanceof Response.Queued queued) {
+            out.writeInt(queued.position());
+        } else if (!(response instanceof Response.Released)) {
+            WIRE.write(out, response);
+        }
+    }
+
+    static Response readResponse(ByteBuf in, Response.Kind kind) {
+        return switch (kind) {
+            case GRANTED -> new Response.Granted(readGrant(in), in.readLong());
+            case QUEUED -> new Response.Queued(in.readInt());
+            case RELEASED -> new Response.Released();
+            default -> WIRE.read(in, kind.type());
+        };
     }
 
     @Override
@@ -212,15 +248,6 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
     private static Response.Grant readGrant(ByteBuf in) {
         return new Response.Grant(in.readLong(), in.readLong(), in.readLong());
-    }
-
-    private static void writeGranted(ByteBuf out, Response.Granted granted) {
-        writeGrant(out, granted.grant());
-        out.writeLong(granted.clockMillis());
-    }
-
-    private static Response.Granted readGranted(ByteBuf in) {
-        return new Response.Granted(readGrant(in), in.readLong());
     }
 
     private void writeDetails(ByteBuf out, Response.LockDetails details) {

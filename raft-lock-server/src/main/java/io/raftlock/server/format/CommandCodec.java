@@ -13,7 +13,8 @@ import java.io.IOException;
 
 /**
  * Commands as bytes. A command is the components of its {@link Command.Kind#body()}, so a new kind
- * needs nothing here. The exceptions are acquires, and kinds that are older than a component.
+ * needs nothing here. The exceptions are acquires, kinds that are older than a component, and the
+ * release, which is too frequent for reflection.
  */
 final class CommandCodec {
     private CommandCodec() {}
@@ -25,6 +26,7 @@ final class CommandCodec {
             case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
                     writeWithOptions(
                             out, (Request.Acquire) body, ((Command.Numbered) command).extras());
+            case RELEASE -> writeRelease(out, (Request.Release) body);
             case OPEN_SESSION -> DISK.writeFirst(out, body, 3);
             case OPEN_SESSION_OF_USER -> {
                 out.writeLong(((Command.OpenSession) body).user());
@@ -50,6 +52,7 @@ final class CommandCodec {
                         OptionsCodec.Options options = OptionsCodec.readWithCaching(in);
                         yield options.extras().addTo(readAcquire(in, options));
                     }
+                    case RELEASE -> readRelease(in);
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
@@ -94,14 +97,14 @@ final class CommandCodec {
         return new Request.Acquire(session, number, answeredUpTo, queue, lock);
     }
 
-    static void writeRelease(FieldWriter out, Request.Release release) throws IOException {
+    private static void writeRelease(FieldWriter out, Request.Release release) throws IOException {
         writeNumbered(out, release);
         out.writeName(release.name());
         out.writeLong(release.owner());
         out.writeLong(release.token());
     }
 
-    static Request.Release readRelease(FieldReader in) throws IOException {
+    private static Request.Release readRelease(FieldReader in) throws IOException {
         return new Request.Release(
                 in.readSession(),
                 in.readLong(),

@@ -51,8 +51,6 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
                 in -> new Command.RaiseFormat(in.readByte()),
                 (out, raise) -> out.writeByte(raise.format()));
         define(Request.TakeUp.class, CommandCodec::readTakeUp, CommandCodec::writeTakeUp);
-        // It follows the rule, but is in every use of a lock.
-        define(Request.Release.class, CommandCodec::readRelease, CommandCodec::writeRelease);
     }
 
     @Override
