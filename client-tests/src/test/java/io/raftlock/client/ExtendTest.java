@@ -188,6 +188,20 @@ class ExtendTest extends SimulatedClient {
         assertThat(grant.isHeld()).isTrue();
     }
 
+    @Test
+    void aHoldThatEndsHereWhileItsExtensionIsRefusedIsReleased() throws Exception {
+        LockGrant grant = grantFor(Duration.ofHours(1));
+        cluster.putsOff(Request.ExtendHold.class);
+        FutureTask<Void> extending = extend(grant, SHORT);
+        loop.advance(SHORT);
+        Response tooOld = new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "a node is too old");
+        cluster.answersInstead = request -> request instanceof Request.ExtendHold ? tooOld : null;
+        loop.advance(SHORT);
+        assertThatThrownBy(() -> caller.finishNow(extending))
+                .hasCauseInstanceOf(LockLostException.class);
+        assertThat(server.isHeld(lock.name())).isFalse();
+    }
+
     private void assertIncompatible(FutureTask<Void> extending) {
         loop.advance(ROUND_TRIP);
         assertThatThrownBy(() -> caller.finishNow(extending))

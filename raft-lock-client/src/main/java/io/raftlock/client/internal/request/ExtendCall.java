@@ -52,10 +52,13 @@ public final class ExtendCall extends NumberedRequest {
         }
     }
 
-    /** The request had no effect. */
-    public void refused(Response.Refused refused) {
-        boolean unused = hold.setDeadline(oldDeadline);
-        promise.fail(() -> Errors.refusal(hold.name(), refused));
+    /** The request had no effect. Returns false if the hold has ended meanwhile. */
+    public boolean refused(Response.Refused refused) {
+        boolean isHeld = hold.setDeadline(oldDeadline);
+        if (isHeld) {
+            promise.fail(() -> Errors.refusal(hold.name(), refused));
+        }
+        return isHeld;
     }
 
     @Override

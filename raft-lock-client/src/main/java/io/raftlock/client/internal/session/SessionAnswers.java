@@ -2,7 +2,6 @@ package io.raftlock.client.internal.session;
 
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.bridge.Errors;
-import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.CancelCall;
 import io.raftlock.client.internal.request.CommandCall;
@@ -86,16 +85,19 @@ final class SessionAnswers {
 
     private void extended(ExtendCall extend, Response.Granted granted, long sentNanos) {
         holds.sampleClock(extend, granted, sentNanos);
-        Hold hold = extend.hold();
         if (holds.extend(extend, granted)) {
-            extend.promise().complete(hold);
-            return;
+            extend.promise().complete(extend.hold());
+        } else {
+            endedDuring(extend);
         }
-        LossReason lost = hold.lossReason();
+    }
+
+    /** The earlier of both ends came before the answer, but the cluster may have the later one. */
+    private void endedDuring(ExtendCall extend) {
+        LossReason lost = extend.hold().lossReason();
         extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);
         if (lost != null) {
-            // The old end came before this answer, but the cluster has the new one.
-            session.release(ReleaseCall.unawaited(hold));
+            session.release(ReleaseCall.unawaited(extend.hold()));
         }
     }
 
@@ -154,8 +156,8 @@ final class SessionAnswers {
         if (refused.code() == ErrorCode.NOT_HOLDER) {
             session.holdEnded(extend.hold().number(), LossReason.NO_LONGER_HELD);
             extend.lost(LossReason.NO_LONGER_HELD);
-        } else {
-            extend.refused(refused);
+        } else if (!extend.refused(refused)) {
+            endedDuring(extend);
         }
     }
 }
