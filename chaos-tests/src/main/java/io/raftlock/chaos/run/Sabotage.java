@@ -20,8 +20,8 @@ public final class Sabotage {
     public static final String SOURCES_PROPERTY = "raftlock.sources";
 
     /**
-     * Bugs that the simulation does not have, most of them because it has no disks and no
-     * connections.
+     * Bugs that the simulation does not have, most of them because it has no disks and no real
+     * Raft.
      */
     private static final Map<String, List<SourceChange>> OWN =
             Map.of(
@@ -69,58 +69,6 @@ public final class Sabotage {
                                             "answers.keptAlive(from, frame, request)));",
                                             "answers.keptAlive(from, frame, request))).alive();"))));
 
-    /**
-     * Bugs of the client. Several of its classes keep a take within the lease, and all have to
-     * fail.
-     */
-    private static final Map<String, List<SourceChange>> OF_CLIENTS =
-            Map.of(
-                    "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
-                            List.of(
-                                    new SourceChange(
-                                            "client/internal/session/SessionHolds",
-                                            List.of(
-                                                    "Hold hold = uncached(recall.number());",
-                                                    // A recall is forgotten if it finds the lock in
-                                                    // use.
-                                                    "if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"
-                                                            + " Hold hold = uncached(recall.number());"))),
-                    "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
-                            List.of(
-                                    // The caches of sessions that are over stay in use.
-                                    new SourceChange(
-                                            "client/internal/session/ClientSession",
-                                            List.of("cache().evictAll();", "")),
-                                    new SourceChange(
-                                            "client/internal/calls/AcquireRouter",
-                                            List.of(
-                                                    "return current == null ? null : current.cache().take(call);",
-"""
-if (current != null) sessions.add(current);
-for (ClientSession session : sessions) {
-    Hold hold = session.cache().take(call);
-    if (hold != null) return hold;
-}
-return null;
-""",
-                                                    "private boolean admits(AcquireCall call) {",
-"""
-final java.util.Set<ClientSession> sessions =
-        new java.util.concurrent.CopyOnWriteArraySet<>();
-private boolean admits(AcquireCall call) {
-""")),
-                                    new SourceChange(
-                                            "client/internal/session/LockCache",
-                                            List.of("session.suspectInNanos(now) > 0", "true")),
-                                    new SourceChange(
-                                            "client/internal/hold/Hold",
-                                            List.of(
-                                                    "return lender.isLeaseLive(now) ?",
-                                                    "return cached != null || lender.isLeaseLive(now) ?"))));
-
-    /** Seen from those of the server. */
-    private static final String CLIENT_SOURCES = "../../../../raft-lock-client/src/main/java";
-
     private static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
 
     private Sabotage() {}
@@ -128,10 +76,7 @@ private boolean admits(AcquireCall call) {
     /** Returns the names of all bugs. */
     public static List<String> names() {
         List<String> names = new ArrayList<>(OWN.keySet());
-        names.addAll(OF_CLIENTS.keySet());
-        Arrays.stream(Mutation.values())
-                .filter(each -> !each.change().file().startsWith("simulation/"))
-                .forEach(each -> names.add(each.name()));
+        Arrays.stream(Mutation.values()).forEach(each -> names.add(each.name()));
         return names;
     }
 
@@ -147,21 +92,10 @@ private boolean admits(AcquireCall call) {
                     "no sabotage %s: there are %s".formatted(name, String.join(", ", names())));
         }
         Path sources = Path.of(System.getProperty(SOURCES_PROPERTY, DEFAULT_SOURCES));
-        for (SourceChange change : changes(name)) {
-            compile(
-                    change,
-                    change.isOfClient() ? sources.resolve(CLIENT_SOURCES) : sources,
-                    folder);
+        for (SourceChange change :
+                OWN.containsKey(name) ? OWN.get(name) : Mutation.valueOf(name).changes()) {
+            compile(change, sources, folder);
         }
-    }
-
-    private static List<SourceChange> changes(String name) {
-        List<SourceChange> ofClients = OF_CLIENTS.get(name);
-        if (ofClients != null) {
-            return ofClients;
-        }
-        List<SourceChange> own = OWN.get(name);
-        return own == null ? List.of(Mutation.valueOf(name).change()) : own;
     }
 
     /** Returns where a run keeps the classes with its bug. */

@@ -3,9 +3,9 @@ package io.raftlock.server.mutation;
 import java.util.List;
 
 /**
- * One-line sabotages that a simulation has to find, and that a cluster of processes can be run
- * with: each replaces a piece of a source file, and stands for a kind of fault that lock services
- * have had.
+ * Small sabotages that a simulation has to find, and that a cluster of processes can be run with:
+ * each replaces a piece of a source file, and stands for a kind of fault that lock services have
+ * had.
  */
 public enum Mutation {
     REQUESTS_ARE_NOT_REMEMBERED(
@@ -33,9 +33,9 @@ public enum Mutation {
             "roundEnded(confirmed)));",
             "roundEnded(confirmed)); any.accept(true);"),
     AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER(
-            "simulation/SimNode",
-            "        if (leading && inTerm == term) {\n            propose(command",
-            "        if (leading && inTerm == term) {\n            cluster.leader().propose(command"),
+            "session/LeaderTerm",
+            "log.propose(\n                term,",
+            "((io.raftlock.server.log.ReplicatedLog) log).propose("),
     A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? latenessNanos : 0", "0"),
 
     A_NEW_LEADER_SHORTENS_SESSIONS(
@@ -138,8 +138,6 @@ public enum Mutation {
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(
             "lock/ReservationCommands", "|| reserved.isExpired(claims.clockMillis())", ""),
 
-    A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL("simulation/SimHold", "evict();", ""),
-    A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE("simulation/SimHold", " || !session.isUsable()", ""),
     SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY(
             "lock/Recalls", "null : lock.grantOf(claim)", "null : lock.oldestGrant()"),
     SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
@@ -154,22 +152,77 @@ public enum Mutation {
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
     A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED(
             "lock/Session", "usage.add(Quota.Resource.WAITERS, -claim.lockCount());", ""),
+
+    // The client.
+
     A_LEASE_IS_COUNTED_FROM_THE_ANSWER(
-            "simulation/SimSession",
-            "leaseUntilNanos = Math.max(leaseUntilNanos, sentNanos + ttlNanos);",
-            "leaseUntilNanos = Math.max(leaseUntilNanos, client.now() + ttlNanos);");
+            "client/internal/session/Lease",
+            "long wanted = notExpired(sentNanos",
+            "long wanted = notExpired(nowNanos"),
+    A_MAX_HOLD_IS_COUNTED_FROM_THE_ANSWER(
+            "client/internal/session/SessionHolds", "call.firstSentNanos()", "loop.nanoTime()"),
+    AN_EXTENSION_SHORTENS_A_HOLD_ONLY_WHEN_IT_IS_ANSWERED(
+            "client/internal/request/ExtendCall", "hold.setDeadline(earliest)", "false"),
+    AN_ACQUIRE_THAT_WAS_GIVEN_UP_IS_NOT_CANCELLED(
+            "client/internal/session/SessionAcquires", "sender.submitUrgent(cancel);", ""),
+    A_RETRY_HAS_A_NEW_NUMBER(
+            "client/internal/request/RequestSender",
+            "unanswered().forEach(this::send);",
+            "for (NumberedRequest open : unanswered()) {"
+                    + " inFlight[slot(open.number())] = null; sendFirst(open); }"),
+    AN_UPGRADE_SURVIVES_ITS_READ_HOLD(
+            "client/internal/session/SessionAcquires",
+            "if (read == null || read.isHeld()) {",
+            "if (true) {",
+            "return call.readHold() == null && mayResubmit(call);",
+            "return mayResubmit(call);"),
+    A_SPARE_TOKEN_IS_USED_TWICE("client/internal/hold/SpareTokens", "next++", "next"),
+    A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN(
+            "client/internal/session/ClientSession",
+            "call.whenHeld(() -> holds.recalled(recall, sinceNanos));",
+            ""),
 
-    private final SourceChange change;
+    /** A recall is forgotten if it finds the lock in use. */
+    A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL(
+            "client/internal/session/SessionHolds",
+            "Hold hold = uncached(recall.number());",
+            "if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"
+                    + " Hold hold = uncached(recall.number());"),
 
-    /**
-     * @param file from the package of the server on
-     * @param replacements what stands there once, what stands in its place, and so on
-     */
+    /** Several classes keep a take within the lease, and all have to fail. */
+    A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE(
+            new SourceChange("client/internal/session/ClientSession", "cache().evictAll();", ""),
+            new SourceChange(
+                    "client/internal/calls/AcquireRouter",
+                    "return current == null ? null : current.cache().take(call);",
+                    """
+                    if (current != null) sessions.add(current);
+                    return sessions.stream().map(each -> each.cache().take(call))
+                            .filter(hold -> hold != null).findFirst().orElse(null);
+                    }
+                    final java.util.Set<ClientSession> sessions =
+                            new java.util.concurrent.CopyOnWriteArraySet<>();
+                    {
+                    """),
+            new SourceChange(
+                    "client/internal/session/LockCache", "session.suspectInNanos(now) > 0", "true"),
+            new SourceChange(
+                    "client/internal/hold/Hold",
+                    "return lender.isLeaseLive(now) ?",
+                    "return cached != null || lender.isLeaseLive(now) ?"));
+
+    private final List<SourceChange> changes;
+
+    /** See {@link SourceChange}. */
     Mutation(String file, String... replacements) {
-        change = new SourceChange(file, List.of(replacements));
+        this(new SourceChange(file, replacements));
     }
 
-    public SourceChange change() {
-        return change;
+    Mutation(SourceChange... changes) {
+        this.changes = List.of(changes);
+    }
+
+    public List<SourceChange> changes() {
+        return changes;
     }
 }

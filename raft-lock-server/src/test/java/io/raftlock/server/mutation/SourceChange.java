@@ -24,31 +24,33 @@ import javax.tools.ToolProvider;
  * A change to one source file, compiled to take the place of what the build made of it. So a
  * sabotage needs no switch in the product.
  *
- * @param file from the package of the server on, or "client/" and a name; without its ending
+ * @param file from the package of the server on, or from "client/" on; without its ending
  * @param replacements what stands there once, what stands in its place, and so on
  */
 public record SourceChange(String file, List<String> replacements) {
+    /** Seen from the sources of the server. */
+    private static final String CLIENT_FOLDER =
+            "../../../../raft-lock-client/src/main/java/io/raftlock/";
 
     public SourceChange {
         replacements = List.copyOf(replacements);
     }
 
-    public boolean isOfClient() {
-        return file.startsWith("client/");
+    public SourceChange(String file, String... replacements) {
+        this(file, List.of(replacements));
     }
 
     /**
      * Compiles the changed file, with this program's class path.
      *
-     * @param sources folder of the sources, which has the package of the file
+     * @param sources folder of the server's sources
      * @return the classes by their names
      * @throws IllegalStateException if the file has changed, so that the change does not fit it or
      *     does not compile
      */
     public Map<String, byte[]> compiled(Path sources) throws IOException {
-        Path path =
-                sources.resolve(
-                        (isOfClient() ? "io/raftlock/" : "io/raftlock/server/") + file + ".java");
+        String folder = file.startsWith("client/") ? CLIENT_FOLDER : "io/raftlock/server/";
+        Path path = sources.resolve(folder + file + ".java");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         Map<String, ByteArrayOutputStream> classes = new HashMap<>();
         StringWriter messages = new StringWriter();

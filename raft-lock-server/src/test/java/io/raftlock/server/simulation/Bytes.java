@@ -1,5 +1,10 @@
 package io.raftlock.server.simulation;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.raftlock.protocol.MessageCodec;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.format.DamagedSnapshotException;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
@@ -14,9 +19,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Sends entries and snapshots through the bytes that they are on disk and between nodes. */
+/** Sends frames, entries and snapshots through the bytes that they are on the wire and on disk. */
 final class Bytes {
+    private static final ThreadLocal<ByteBuf> BUFFERS = ThreadLocal.withInitial(Unpooled::buffer);
+
     private Bytes() {}
+
+    static RequestFrame written(RequestFrame frame) {
+        ByteBuf bytes = buffer();
+        MessageCodec.encode(frame, bytes);
+        return MessageCodec.decodeRequest(bytes);
+    }
+
+    static ResponseFrame written(ResponseFrame frame) {
+        ByteBuf bytes = buffer();
+        MessageCodec.encode(frame, bytes);
+        return MessageCodec.decodeResponse(bytes);
+    }
+
+    private static ByteBuf buffer() {
+        return BUFFERS.get().clear();
+    }
 
     static Entry written(long stampMillis, List<Command> commands) {
         byte[] bytes = EntryCodec.encode(new Entry(stampMillis, commands));

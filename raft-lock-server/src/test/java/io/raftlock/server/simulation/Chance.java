@@ -1,5 +1,6 @@
 package io.raftlock.server.simulation;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
@@ -31,6 +32,10 @@ final class Chance {
 
     long millisBetween(double low, double high) {
         return (long) ((low + random.nextDouble() * (high - low)) * MILLI);
+    }
+
+    Duration duration(long lowMillis, long highMillis) {
+        return Duration.ofMillis(between(lowMillis, highMillis));
     }
 
     <T> T oneOf(List<T> all) {

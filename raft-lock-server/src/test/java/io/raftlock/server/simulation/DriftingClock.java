@@ -6,8 +6,8 @@ record DriftingClock(double rate, long originNanos) {
         return originNanos + (long) (trueNanos * rate);
     }
 
-    /** How long of true time it takes until this clock has gone on by so much. */
+    /** How long of true time it takes until this clock has gone on by at least so much. */
     long trueNanos(long nanos) {
-        return (long) (nanos / rate);
+        return nanos == 0 ? 0 : (long) (nanos / rate) + 2;
     }
 }

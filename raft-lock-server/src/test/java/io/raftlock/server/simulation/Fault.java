@@ -22,8 +22,16 @@ record Fault(Kind kind, int afterMillis, int target, int millis) {
         /** A node gets another's snapshot in place of its own state. */
         INSTALL,
         KILL_CLIENT,
-        /** Most messages between clients and nodes are lost. */
+        /** The client is closed while its callers use it. */
+        CLOSE_CLIENT,
+        /** The client's process does not run, or only its loop does not. */
+        PAUSE_CLIENT,
+        /** What a client sends and is sent arrives when this is over. */
+        CUT_OFF,
+        /** Many frames stall their connections, or break them. */
         LOSSY,
+        /** All connections are reset. */
+        RESET,
         /** Entries are committed late. */
         STALL,
         /** Rounds to confirm leadership fail, and proposals are refused. */

@@ -2,35 +2,39 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
+import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
-import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.User;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What the log has done so far, as the first node to apply each entry saw it. */
 final class History {
     private record Seen(Applied effect, Snapshot state) {}
 
-    /** The clusters that were lost, as they were then. */
-    private final List<Model> lost = new ArrayList<>();
+    /** The clusters that were lost, as they were then, and last the present one. */
+    private final List<Model> models = new ArrayList<>(List.of(new Model()));
 
-    private Model model = new Model();
-    private final TreeMap<Long, Seen> byIndex = new TreeMap<>();
+    private Model model = models.get(0);
+    private final Map<Long, Seen> byIndex = new HashMap<>();
+    private Snapshot state = Snapshot.EMPTY;
     private long entries;
 
     /**
      * A node has applied an entry: as the others did, or as the model says if it is the first,
      * which is returned.
      */
-    boolean applied(long index, Entry entry, Applied effect, Snapshot state) {
+    boolean applied(long index, Entry entry, Applied effect, Supplier<Snapshot> after) {
         Seen seen = byIndex.get(index);
         if (seen != null) {
             require(
@@ -39,15 +43,10 @@ final class History {
                     index,
                     effect,
                     seen.effect);
-            require(
-                    state.equals(seen.state),
-                    "two states after entry %d:%n%s%n%s",
-                    index,
-                    state,
-                    seen.state);
             return false;
         }
-        require(byIndex.isEmpty() || byIndex.lastKey() < index, "entry %d is applied late", index);
+        require(state.appliedIndex() < index, "entry %d is applied late", index);
+        state = after.get();
         byIndex.put(index, new Seen(effect, state));
         entries++;
         model.apply(index, entry, effect);
@@ -57,18 +56,36 @@ final class History {
 
     /** The cluster is lost, and a new one begins with this state. */
     void refounded(Snapshot first) {
-        lost.add(model);
         model = new Model(first, model);
+        models.add(model);
+        state = first;
         byIndex.clear();
         byIndex.put(first.appliedIndex(), new Seen(new Applied(List.of(), List.of()), first));
     }
 
-    /** A node goes on from a snapshot. */
-    void loaded(Snapshot state) {
-        Seen seen = byIndex.get(state.appliedIndex());
-        require(
-                seen != null && state.equals(seen.state),
-                "a snapshot is the state it was taken of");
+    /** Checks the state of a node that has caught up, or goes on from a snapshot. */
+    void checkState(Snapshot other) {
+        long index = other.appliedIndex();
+        Snapshot first = index == 0 ? Snapshot.EMPTY : byIndex.get(index).state;
+        require(other.equals(first), "two states after entry %d:%n%s%n%s", index, other, first);
+    }
+
+    /** Returns the state after the last entry that any node has applied. */
+    Snapshot state() {
+        return state;
+    }
+
+    boolean isRestored() {
+        return models.size() > 1;
+    }
+
+    boolean isUpgraded() {
+        return state.format() > Snapshot.FIRST_FORMAT;
+    }
+
+    /** Returns the user of the programs, once there is one. */
+    Optional<User> user() {
+        return state.users().stream().filter(user -> !user.isAnyone()).findAny();
     }
 
     long entries() {
@@ -76,7 +93,16 @@ final class History {
     }
 
     long grants() {
-        return model.grants() + lost.stream().mapToLong(Model::grants).sum();
+        return model.grants();
+    }
+
+    /** Returns by how much all latches together have been counted down. */
+    long counted() {
+        return models.stream().mapToLong(Model::counted).sum();
+    }
+
+    boolean hasOpened(LockName latch) {
+        return models.stream().anyMatch(each -> each.lock(latch).hasOpened());
     }
 
     /** Whether the cluster does not know the session, or not any more. */
@@ -95,25 +121,42 @@ final class History {
     }
 
     private Model modelOf(SessionId session) {
-        return lost.stream().filter(each -> each.knows(session)).findFirst().orElse(model);
+        for (Model each : models) {
+            if (each.knows(session)) {
+                return each;
+            }
+        }
+        return model;
     }
 
-    boolean isHeldBy(LockName name, SessionId session, long number, long token) {
-        return modelOf(session).isHeldBy(name, session, number, token)
-                && isFreeSince(session, name);
+    /** Returns the grant that has given a session this token, even if it has ended, or null. */
+    Grant grantOf(SessionId session, List<LockName> names, String metadata, long token) {
+        return modelOf(session).grantOf(session, names, metadata, token);
     }
 
-    boolean isHeldBy(LockName name, SessionId session, long number) {
-        return modelOf(session).isHeldBy(name, session, number) && isFreeSince(session, name);
+    boolean wasUpgrade(Claim claim) {
+        return modelOf(claim.session()).lock(claim.name()).wasGrantedToHolder(claim);
     }
 
-    /** Whether no cluster after the session's own has granted the lock to anybody. */
-    private boolean isFreeSince(SessionId session, LockName name) {
-        int own = lost.indexOf(modelOf(session));
-        return own < 0
-                || model.isFree(name)
-                        && lost.subList(own + 1, lost.size()).stream()
-                                .allMatch(each -> each.isFree(name));
+    /** Whether the acquire with this number holds its lock. */
+    boolean holds(SessionId session, long number) {
+        return model.holds(session, number);
+    }
+
+    /** Whether it holds its locks, or did when its cluster was lost and nobody has them now. */
+    boolean isHeld(Claim claim) {
+        Model own = modelOf(claim.session());
+        for (LockName name : claim.lock().names()) {
+            if (own.lock(name).holdOf(claim.session(), claim.number()).isEmpty()) {
+                return false;
+            }
+            for (int later = models.indexOf(own) + 1; later < models.size(); later++) {
+                if (!models.get(later).lock(name).holds().stream().allMatch(Grant::isReservation)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Returns the recalls and spare tokens of the session's cluster. */
@@ -122,14 +165,6 @@ final class History {
     }
 
     List<Grant> holds(LockName name) {
-        return model.holds(name);
-    }
-
-    void checkAnswer(SessionId session, long number, Outcome outcome) {
-        if (outcome.equals(new Outcome.Refused(ErrorCode.SESSION_EXPIRED))) {
-            require(isEnded(session), "session %s is said to have ended", session);
-        } else {
-            modelOf(session).checkAnswer(session, number, outcome);
-        }
+        return model.lock(name).holds();
     }
 }

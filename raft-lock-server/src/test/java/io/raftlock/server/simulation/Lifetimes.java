@@ -37,18 +37,29 @@ final class Lifetimes {
         return Math.min(LONGEST_GRACE_NANOS, ttlNanos / 4);
     }
 
+    /** Returns the TTLs of the sessions that have a checkpoint, in milliseconds. */
+    static Map<SessionId, Long> silentSessions(Snapshot state) {
+        Map<SessionId, Long> silent = new HashMap<>();
+        for (SessionRecord session : state.sessions()) {
+            if (session.deadlineMillis() != 0) {
+                silent.put(session.id(), session.ttlMillis());
+            }
+        }
+        return silent;
+    }
+
     /** Something of the session has reached the machine. */
     void arrived(SessionId session) {
         arrivals.put(session, timeline.nowNanos());
     }
 
-    void leads(Set<SessionId> silent) {
+    void leads(Snapshot state) {
         leadsSinceNanos = timeline.nowNanos();
-        silentWhenTakenOver = silent;
+        silentWhenTakenOver = silentSessions(state).keySet();
     }
 
-    void disturbed() {
-        disturbedUntilNanos = timeline.nowNanos();
+    void disturbedFor(long nanos) {
+        disturbedUntilNanos = Math.max(disturbedUntilNanos, timeline.nowNanos() + nanos);
     }
 
     /**

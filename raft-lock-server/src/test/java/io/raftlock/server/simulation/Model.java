@@ -22,6 +22,7 @@ import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
@@ -42,6 +43,9 @@ import java.util.stream.Collectors;
  * machine's: nothing is forgotten here, so whatever takes effect twice shows.
  */
 final class Model {
+    /** Begins the metadata of acquires that belong to one call of the API. */
+    static final String ONE_CALL = "call-";
+
     private static final class Known {
         final Command.OpenSession open;
         boolean ended;
@@ -49,9 +53,6 @@ final class Model {
         long deadlineMillis;
         long answeredUpTo;
         final Map<Long, Outcome> answers = new HashMap<>();
-
-        /** What each request has been answered at any time: it changes when a wait ends. */
-        final Map<Long, Set<Outcome>> given = new HashMap<>();
 
         Known(Command.OpenSession open, long position) {
             this.open = open;
@@ -61,11 +62,6 @@ final class Model {
         void spoke(long position) {
             lastCommand = position;
             deadlineMillis = 0;
-        }
-
-        void answer(long number, Outcome outcome) {
-            answers.put(number, outcome);
-            given.computeIfAbsent(number, any -> new HashSet<>()).add(outcome);
         }
     }
 
@@ -84,13 +80,18 @@ final class Model {
     private final ModelQuotas quotas =
             new ModelQuotas(locks, id -> knows(id) ? clientOf(sessions.get(id).open) : "");
 
-    /** What the state machine says of the current command. Only passing is taken from it. */
+    /**
+     * What the state machine says of the current command. Only passing and deadlocks are taken from
+     * it.
+     */
     private Outcome actual;
 
     private long clockMillis;
     private int format = Snapshot.FIRST_FORMAT;
     private long membershipVersion;
+    private final Map<String, List<Grant>> grantsByMetadata = new HashMap<>();
     private long grants;
+    private long counted;
     private final long epochBase;
     private final long graceEndMillis;
 
@@ -107,6 +108,7 @@ final class Model {
 
     /** Makes one for a cluster that begins with that state, after the loss of another. */
     Model(Snapshot first, Model before) {
+        grants = before.grants;
         epochBase = first.epochBase();
         graceEndMillis = first.graceEndMillis();
         clockMillis = first.clockMillis();
@@ -115,10 +117,13 @@ final class Model {
         issuedBefore = Math.max(before.issuedBefore, before.issued);
         first.users().forEach(user -> users.put(user.name(), user.id()));
         first.quotas().forEach(quotas::set);
-        first.limits().forEach(limit -> locks.get(limit.name()).resize(limit.permits()));
+        for (SemaphoreLimit limit : first.limits()) {
+            locks.get(limit.name()).resize(limit.permits());
+            locks.get(limit.name()).storeUntil(limit.deadlineMillis());
+        }
         for (LatchRecord latch : first.latches()) {
-            int counted = latch.count() - latch.remaining();
-            int unused = locks.get(latch.name()).countDown(latch.count(), counted);
+            locks.get(latch.name()).countDown(latch.count(), latch.count() - latch.remaining());
+            locks.get(latch.name()).storeUntil(latch.deadlineMillis());
         }
         for (LockRecord lock : first.locks()) {
             require(lock.hold().isReservation(), "%s outlives its session", lock);
@@ -132,6 +137,10 @@ final class Model {
 
     long grants() {
         return grants;
+    }
+
+    long counted() {
+        return counted;
     }
 
     void apply(long index, Entry entry, Applied effect) {
@@ -210,13 +219,20 @@ final class Model {
             case EXPIRE_HOLD -> expireHold(at, (Command.ExpireHold) command);
             case CHECKPOINT_TTL -> checkpointTtl((Command.CheckpointTtl) command);
             case RESET_TTL -> resetTtl(at, ((Command.ResetTtl) command).session());
-            case STAMP -> new Outcome.Done();
+            case STAMP -> {
+                locks.all().forEach(lock -> expireStored(at, lock));
+                yield new Outcome.Done();
+            }
             case RAISE_FORMAT -> raise(((Command.RaiseFormat) command).format());
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     ACQUIRE_WITH_CACHING,
+                    ACQUIRE_ABOVE_DECLARED,
+                    RESIZE_WITH_LIFETIME,
+                    COUNT_DOWN_WITH_LIFETIME,
+                    DELETE,
                     RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
@@ -226,13 +242,7 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, command.request());
-            case ACQUIRE_ABOVE_DECLARED,
-                    RESIZE_WITH_LIFETIME,
-                    COUNT_DOWN_WITH_LIFETIME,
-                    DELETE,
-                    FORCE_DELETE,
-                    RESTART_GRACE,
-                    SET_QUOTA_OF_STORED ->
+            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.force((Command.ForceRelease) command, clockMillis);
@@ -388,7 +398,7 @@ final class Model {
             return new Outcome.Refused(ErrorCode.ALREADY_COMPLETED);
         }
         if (!session.answers.containsKey(command.number())) {
-            session.answer(command.number(), first(at, command));
+            session.answers.put(command.number(), first(at, command));
         }
         return session.answers.get(command.number());
     }
@@ -413,24 +423,23 @@ final class Model {
             return takeUp(at, takeUp);
         }
         if (command instanceof Request.ResizeWithLifetime resize) {
-            endExpired(at, resize.name());
-            ModelLock lock = locks.get(resize.name());
-            if (lock.isUsedOtherThanAs(LockMode.Kind.SEMAPHORE)) {
-                return new Outcome.Refused(ErrorCode.WRONG_KIND);
-            }
-            lock.resize(resize.permits());
-            lock.queue().stream()
-                    .filter(lock::isOversized)
-                    .toList()
-                    .forEach(waiter -> refuse(waiter, ErrorCode.TOO_MANY_PERMITS));
-            admitWaiters(at);
-            return new Outcome.Done();
+            return resize(at, resize);
         }
         if (command instanceof Request.CountDownWithLifetime down) {
             endExpired(at, down.name());
-            int remaining = locks.get(down.name()).countDown(down.count(), down.by());
+            counted += down.by();
+            ModelLock latch = locks.get(down.name());
+            int remaining = latch.countDown(down.count(), down.by());
+            setLifetime(latch, down.lifetimeMillis());
             admitWaiters(at);
             return new Outcome.Counted(remaining);
+        }
+        if (command instanceof Request.Delete delete) {
+            endExpired(at, delete.name());
+            ModelLock lock = locks.get(delete.name());
+            boolean exists = lock.isStored() || lock.isAwaitedAs(LockMode.Kind.LATCH);
+            deleteStored(at, lock);
+            return exists ? new Outcome.Done() : new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Request.Release release = (Request.Release) command;
         Optional<Grant> hold =
@@ -471,12 +480,58 @@ final class Model {
         if (locks.admits(claim) || passes) {
             return grant(at, claim, null);
         }
-        if (acquire.queue() && !quotas.allow(claim, Quota.Resource.WAITERS)) {
+        if (!acquire.queue()) {
+            return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
+        }
+        if (!quotas.allow(claim, Quota.Resource.WAITERS)) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);
         }
-        return acquire.queue()
-                ? new Outcome.Queued(locks.enqueue(claim))
-                : new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
+        // That a deadlock is not refused shows as a call that never ends.
+        Outcome deadlock = new Outcome.Refused(ErrorCode.DEADLOCK);
+        return actual.equals(deadlock) && locks.mayDeadlock(claim)
+                ? deadlock
+                : new Outcome.Queued(locks.enqueue(claim));
+    }
+
+    private Outcome resize(long at, Request.ResizeWithLifetime resize) {
+        endExpired(at, resize.name());
+        ModelLock lock = locks.get(resize.name());
+        if (lock.isUsedOtherThanAs(LockMode.Kind.SEMAPHORE)) {
+            return new Outcome.Refused(ErrorCode.WRONG_KIND);
+        }
+        lock.resize(resize.permits());
+        setLifetime(lock, resize.lifetimeMillis());
+        refuseOversized(lock);
+        admitWaiters(at);
+        return new Outcome.Done();
+    }
+
+    private void refuseOversized(ModelLock lock) {
+        List.copyOf(lock.queue()).stream()
+                .filter(lock::isOversized)
+                .forEach(waiter -> refuse(waiter, ErrorCode.TOO_MANY_PERMITS));
+    }
+
+    private void setLifetime(ModelLock lock, long millis) {
+        if (millis > 0) {
+            lock.storeUntil(clockMillis + millis);
+        }
+    }
+
+    /** Deletes a latch, or the permits that were set for a semaphore. No name has both here. */
+    private void deleteStored(long at, ModelLock lock) {
+        lock.forgetStored();
+        while (lock.isAwaitedAs(LockMode.Kind.LATCH)) {
+            refuse(lock.queue().get(0), ErrorCode.CANCELLED);
+        }
+        refuseOversized(lock);
+        admitWaiters(at);
+    }
+
+    private void expireStored(long at, ModelLock lock) {
+        if (lock.isStoredPast(clockMillis)) {
+            deleteStored(at, lock);
+        }
     }
 
     private Outcome cancel(long at, Request.CancelAcquire cancel) {
@@ -487,7 +542,7 @@ final class Model {
         boolean found = locks.dequeue(cancel.session(), number) || hold.isPresent();
         admitWaiters(at);
         if (found || !session.answers.containsKey(number)) {
-            session.answer(number, new Outcome.Refused(ErrorCode.CANCELLED));
+            session.answers.put(number, new Outcome.Refused(ErrorCode.CANCELLED));
         }
         return new Outcome.Cancelled();
     }
@@ -564,6 +619,7 @@ final class Model {
     /** A request meets no hold whose time is over. */
     private void endExpired(long at, LockName name) {
         if (format >= Snapshot.LIFETIMES_FORMAT) {
+            expireStored(at, locks.get(name));
             locks.get(name).holds().stream()
                     .filter(this::isOver)
                     .sorted(Comparator.comparingLong(Grant::deadlineMillis))
@@ -582,7 +638,8 @@ final class Model {
                             claim.session(), claim.number(), hold.token(), recalls.expire(hold)));
             if (recalls.isEnforced(claim)) {
                 sessions.get(claim.session())
-                        .answer(claim.number(), new Outcome.Refused(ErrorCode.CANCELLED));
+                        .answers
+                        .put(claim.number(), new Outcome.Refused(ErrorCode.CANCELLED));
             }
             endOrReserve(hold);
         }
@@ -630,7 +687,7 @@ final class Model {
     private void refuse(Claim waiter, ErrorCode code) {
         Outcome.Refused why = new Outcome.Refused(code);
         locks.dequeue(waiter.session(), waiter.number());
-        sessions.get(waiter.session()).answer(waiter.number(), why);
+        sessions.get(waiter.session()).answers.put(waiter.number(), why);
         expected.add(new Notice.WaiterRefused(waiter.session(), waiter.number(), why));
     }
 
@@ -660,7 +717,7 @@ final class Model {
 
     private void grantWaiter(long at, Claim waiter) {
         Outcome.Granted granted = grant(at, waiter, null);
-        sessions.get(waiter.session()).answer(waiter.number(), granted);
+        sessions.get(waiter.session()).answers.put(waiter.number(), granted);
         expected.add(
                 new Notice.WaiterGranted(
                         waiter.session(),
@@ -674,41 +731,47 @@ final class Model {
         long deadlineMillis = maxHoldMillis == 0 ? 0 : clockMillis + maxHoldMillis;
         long token = issue(at);
         long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
-        locks.grant(
-                new Grant(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE, handover));
+        Grant grant =
+                new Grant(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE, handover);
+        locks.grant(grant);
+        remember(grant);
         recalls.askForTokens(claim);
         grants++;
         return new Outcome.Granted(token, deadlineMillis);
     }
 
-    boolean isHeldBy(LockName name, SessionId session, long number, long token) {
-        Optional<Grant> hold = locks.get(name).holdOf(session, number);
-        return hold.isPresent() && hold.get().token() == token;
+    /** A call is granted once, unless an operator ended the hold before its client knew of it. */
+    private void remember(Grant grant) {
+        String metadata = grant.claim().lock().metadata();
+        List<Grant> earlier = grantsByMetadata.computeIfAbsent(metadata, any -> new ArrayList<>());
+        require(
+                !metadata.startsWith(ONE_CALL)
+                        || earlier.stream().allMatch(each -> recalls.isForced(each.claim())),
+                "one call is granted %s after %s",
+                grant,
+                earlier);
+        earlier.add(0, grant);
     }
 
-    boolean isHeldBy(LockName name, SessionId session, long number) {
-        return locks.get(name).holdOf(session, number).isPresent();
+    ModelLock lock(LockName name) {
+        return locks.get(name);
     }
 
-    /** Whether no session holds the lock. */
-    boolean isFree(LockName name) {
-        return locks.get(name).holds().stream().allMatch(Grant::isReservation);
+    boolean holds(SessionId session, long number) {
+        return locks.holdOf(session, number).isPresent();
     }
 
-    List<Grant> holds(LockName name) {
-        return locks.get(name).holds();
-    }
-
-    /** Checks what a client was told against what the log said at some time. */
-    void checkAnswer(SessionId id, long number, Outcome outcome) {
-        Known session = sessions.get(id);
-        require(session != null, "an answer for a session that never was");
-        boolean wasGiven =
-                session.given.getOrDefault(number, Set.of()).contains(withoutDetail(outcome));
-        boolean isOver =
-                outcome.equals(new Outcome.Refused(ErrorCode.ALREADY_COMPLETED))
-                        && number <= session.answeredUpTo;
-        require(wasGiven || isOver, "request %d of %s was answered %s", number, id, outcome);
+    /** Returns the grant that has given a session this token, even if it has ended, or null. */
+    Grant grantOf(SessionId session, List<LockName> names, String metadata, long token) {
+        for (Grant grant : grantsByMetadata.getOrDefault(metadata, List.of())) {
+            Claim claim = grant.claim();
+            if (claim.session().equals(session)
+                    && claim.lock().names().equals(names)
+                    && (grant.token() == token || recalls.wasGiven(claim, token))) {
+                return grant;
+            }
+        }
+        return null;
     }
 
     // -- the state that a node has

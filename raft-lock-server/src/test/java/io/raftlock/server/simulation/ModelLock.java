@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class ModelLock {
     private final List<Grant> holds = new ArrayList<>();
     private final List<Claim> queue = new ArrayList<>();
+    private final List<Claim> grantedToHolders = new ArrayList<>();
     private long highestToken;
 
     /** Permits that were set for a semaphore, or 0. */
@@ -25,6 +26,11 @@ final class ModelLock {
 
     /** What remains of a latch's count; below 0 before it is counted down. */
     private int remaining = -1;
+
+    private boolean hasOpened;
+
+    /** When the latch or the permits that were set are deleted, or 0. */
+    private long storedUntilMillis;
 
     /** Returns the holds as they are at any time, in the order in which they were granted. */
     List<Grant> holds() {
@@ -48,6 +54,10 @@ final class ModelLock {
     /** Whether somebody has the lock, or waits for it, as another kind. */
     boolean isUsedOtherThanAs(LockMode.Kind kind) {
         return claims().anyMatch(claim -> claim.lock().mode().kind() != kind);
+    }
+
+    boolean isAwaitedAs(LockMode.Kind kind) {
+        return !queue.isEmpty() && queue.get(0).lock().mode().kind() == kind;
     }
 
     // -- the rules
@@ -80,10 +90,10 @@ final class ModelLock {
     /** Returns why the claim can neither hold the lock nor wait for it. */
     Optional<ErrorCode> objectionTo(Claim claim) {
         LockMode mode = claim.lock().mode();
-        if (holds.isEmpty()) {
+        if (isUnused()) {
             return Optional.empty();
         }
-        LockMode own = holds.get(0).claim().lock().mode();
+        LockMode own = (holds.isEmpty() ? queue.get(0) : holds.get(0).claim()).lock().mode();
         if (mode.kind() != own.kind() || mode.limit() != own.limit()) {
             return Optional.of(ErrorCode.WRONG_KIND);
         }
@@ -107,6 +117,11 @@ final class ModelLock {
     /** Whether a reader waits to become the writer. It is the next one. */
     private boolean isUpgradeWaiting() {
         return !queue.isEmpty() && isHeldByOwnerOf(queue.get(0));
+    }
+
+    /** Whether the claim was an upgrade or a downgrade. */
+    boolean wasGrantedToHolder(Claim claim) {
+        return grantedToHolders.contains(claim);
     }
 
     private boolean isHeldByOwnerOf(Claim claim) {
@@ -133,6 +148,9 @@ final class ModelLock {
                 grant.token(),
                 highestToken);
         highestToken = grant.token();
+        if (isHeldByOwnerOf(grant.claim())) {
+            grantedToHolders.add(grant.claim());
+        }
         holds.add(grant);
     }
 
@@ -142,8 +160,33 @@ final class ModelLock {
 
     /** Returns what remains. */
     int countDown(int count, int by) {
-        remaining = Math.max(0, (remaining < 0 ? count : remaining) - by);
-        return remaining;
+        int left = Math.max(0, (remaining < 0 ? count : remaining) - by);
+        remaining = by > 0 ? left : remaining;
+        hasOpened |= left == 0;
+        return left;
+    }
+
+    /** Whether it has ever been an open latch. */
+    boolean hasOpened() {
+        return hasOpened;
+    }
+
+    boolean isStored() {
+        return permitsSet > 0 || remaining >= 0;
+    }
+
+    void storeUntil(long millis) {
+        storedUntilMillis = millis;
+    }
+
+    boolean isStoredPast(long clockMillis) {
+        return storedUntilMillis != 0 && storedUntilMillis <= clockMillis;
+    }
+
+    void forgetStored() {
+        permitsSet = 0;
+        remaining = -1;
+        storedUntilMillis = 0;
     }
 
     void replace(Grant before, Grant after) {
@@ -194,7 +237,7 @@ final class ModelLock {
     }
 
     Optional<Grant> holdOf(SessionId session, long number) {
-        // Without a stream: the simulation asks for each hold at each step.
+        // Without a stream: the simulation asks for each hold after each entry.
         for (Grant hold : holds) {
             if (hold.claim().number() == number && hold.claim().session().equals(session)) {
                 return Optional.of(hold);

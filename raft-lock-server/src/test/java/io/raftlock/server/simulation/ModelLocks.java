@@ -9,6 +9,7 @@ import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockRecord;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,6 +25,10 @@ final class ModelLocks {
 
     ModelLock get(LockName name) {
         return byName.computeIfAbsent(name, any -> new ModelLock());
+    }
+
+    Collection<ModelLock> all() {
+        return byName.values();
     }
 
     /** Returns the locks in use whose names begin so. */
@@ -83,6 +88,11 @@ final class ModelLocks {
                                                                                                         .session())));
     }
 
+    /** Whether the claim waits without limit, and for a session that waits for its own. */
+    boolean mayDeadlock(Claim claim) {
+        return claim.lock().terms().isUntimed() && awaitedBy(claim).contains(claim.session());
+    }
+
     /** Returns the sessions with a hold that a claim waits for, directly or through others. */
     private Set<SessionId> awaitedBy(Claim claim) {
         Set<SessionId> holders = new HashSet<>();
@@ -93,7 +103,7 @@ final class ModelLocks {
             for (Claim wait : List.copyOf(waits)) {
                 for (ModelLock lock : of(wait)) {
                     lock.holds().forEach(hold -> holders.add(hold.claim().session()));
-                    if (lock.holds().isEmpty()) {
+                    if (lock.holds().isEmpty() && !lock.queue().isEmpty()) {
                         waits.add(lock.queue().get(0));
                     }
                 }

@@ -8,15 +8,17 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The server and the simulation once more, loaded apart from the rest, with one of their classes
- * compiled from a source that a mutation has changed.
+ * The server, the client and the simulation once more, loaded apart from the rest, with classes
+ * compiled from sources that a mutation has changed.
  */
 final class MutatedServer extends ClassLoader {
-    private static final String PACKAGE = "io.raftlock.server.";
+    private static final String APART = "io[.]raftlock[.](server|client)[.].*";
 
     private final Map<String, byte[]> changed;
 
@@ -25,9 +27,12 @@ final class MutatedServer extends ClassLoader {
         this.changed = changed;
     }
 
-    static MutatedServer with(SourceChange change) throws IOException {
-        boolean isTest = change.file().startsWith("simulation/");
-        return new MutatedServer(change.compiled(Path.of("src", isTest ? "test" : "main", "java")));
+    static MutatedServer with(List<SourceChange> changes) throws IOException {
+        Map<String, byte[]> changed = new HashMap<>();
+        for (SourceChange change : changes) {
+            changed.putAll(change.compiled(Path.of("src", "main", "java")));
+        }
+        return new MutatedServer(changed);
     }
 
     /** Runs a property test once, and returns what it found. */
@@ -57,11 +62,7 @@ final class MutatedServer extends ClassLoader {
             return Optional.empty();
         } catch (InvocationTargetException found) {
             Throwable cause = found.getCause();
-            // A node whose state makes no sense stops: that is a find as well.
-            boolean isFind =
-                    cause.getClass().getName().equals(Violation.class.getName())
-                            || cause instanceof IllegalStateException;
-            if (isFind) {
+            if (cause.getClass().getName().equals(Violation.class.getName())) {
                 return Optional.of(String.valueOf(cause.getMessage()));
             }
             throw new AssertionError("the mutated server does not run", cause);
@@ -74,7 +75,7 @@ final class MutatedServer extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(PACKAGE)) {
+        if (!name.matches(APART)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

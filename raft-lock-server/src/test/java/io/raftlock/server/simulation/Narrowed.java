@@ -1,206 +1,182 @@
 package io.raftlock.server.simulation;
 
+import static io.raftlock.server.simulation.Fault.Kind.CUT_OFF;
+import static io.raftlock.server.simulation.Fault.Kind.ELECT;
+import static io.raftlock.server.simulation.Fault.Kind.ISOLATE;
+import static io.raftlock.server.simulation.Fault.Kind.KILL_CLIENT;
+import static io.raftlock.server.simulation.Fault.Kind.LAG;
+import static io.raftlock.server.simulation.Fault.Kind.LOSSY;
+import static io.raftlock.server.simulation.Fault.Kind.PAUSE;
+import static io.raftlock.server.simulation.Fault.Kind.REFOUND;
+import static io.raftlock.server.simulation.Fault.Kind.RESET;
+import static io.raftlock.server.simulation.Fault.Kind.SNAPSHOT;
+import static io.raftlock.server.simulation.Fault.Kind.STALL;
+import static io.raftlock.server.simulation.Fault.Kind.WITHDRAW;
+
 import io.raftlock.server.mutation.Mutation;
+import io.raftlock.server.simulation.Schedule.Workload;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /**
- * Schedules in which a certain kind of fault shows soon, where in any schedule it would be rare.
+ * Schedules in which a certain kind of bug shows soon, where in any schedule it would be rare. Each
+ * repeats a few faults, each time at a random target.
  */
 enum Narrowed {
-    MUTEXES {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.MUTEXES);
-        }
-    },
+    MUTEXES(Workload.MUTEXES, 3, mixed()),
+    SHARED_LOCKS(Workload.SHARED_LOCKS, 2, mixed()),
+    SETS_AND_RESERVATIONS(Workload.SETS_AND_RESERVATIONS, 4, mixed()),
+    COUNTS(Workload.COUNTS, 2, mixed()),
+    CACHED_LOCKS(Workload.CACHED_LOCKS, 4, mixed()),
+    THREADS(Workload.THREADS, 1, shortStalls()),
 
-    SHARED_LOCKS {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.SHARED_LOCKS);
-        }
-    },
-
-    SETS_AND_RESERVATIONS {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.SETS_AND_RESERVATIONS);
-        }
-    },
-
-    COUNTS {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.COUNTS);
-        }
-    },
-
-    CACHED_LOCKS {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.CACHED_LOCKS);
-        }
-    },
     /** Clients cache many locks in calm times, and lose their sessions in between. */
-    CACHED_AND_CUT_OFF {
-        @Override
-        Schedule schedule(long seed) {
-            Fault cut = new Fault(Fault.Kind.LOSSY, 6_000, 0, 4_000);
-            return new Schedule(
-                    seed, 3, 3, 6, Schedule.Workload.CACHED_LOCKS, Collections.nCopies(3, cut));
-        }
-    },
-    WITHDRAWALS {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed).with(Schedule.Workload.MUTEXES).withWithdrawals();
-        }
-    },
+    CACHED_AND_CUT_OFF(Workload.CACHED_LOCKS, 12, fault(CUT_OFF, 1_500, 4_000)),
 
-    LOSSES {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed, Fault.Kind.LOSSY).with(Schedule.Workload.MUTEXES);
-        }
-    },
+    /** A waiter is granted its lock and forced to release it while it has no connection. */
+    LOST_PUSHES(Workload.CACHED_LOCKS, 1, fault(CUT_OFF, 1_500, 1_000), fault(RESET, 0, 0)),
 
-    /** What is decided takes effect late, and messages get lost meanwhile. */
-    STALLS {
-        @Override
-        Schedule schedule(long seed) {
-            List<Fault> faults = new ArrayList<>();
-            for (int round = 0; round < 12; round++) {
-                faults.add(new Fault(Fault.Kind.LOSSY, 2_000, 0, 2_500));
-                faults.add(new Fault(Fault.Kind.STALL, 1_000, 0, 2_500));
-            }
-            return new Schedule(seed, 3, 5, 1, faults);
-        }
-    },
+    /** Answers come late, and then none. */
+    LOSSES(Workload.MUTEXES, 6, fault(LOSSY, 0, 2_000), fault(CUT_OFF, 2_000, 3_000)),
 
-    PAUSES {
-        @Override
-        Schedule schedule(long seed) {
-            return Schedule.of(seed, Fault.Kind.PAUSE).with(Schedule.Workload.MUTEXES);
-        }
-    },
+    /** What is decided takes effect late, maybe under the next leader. */
+    STALLS(
+            Workload.MUTEXES,
+            1,
+            fault(STALL, 800, 2_500),
+            fault(KILL_CLIENT, 200, 0),
+            fault(ELECT, 2_200, 0)),
 
-    /** Leaders that do not learn for as long as a session lives that others lead. */
-    DEPOSED_UNAWARES {
-        @Override
-        Schedule schedule(long seed) {
-            List<Fault> faults = new ArrayList<>();
-            for (int round = 0; round < 10; round++) {
-                for (int node = 0; node < 3; node++) {
-                    faults.add(new Fault(Fault.Kind.LAG, 0, node, 6_000));
-                }
-                faults.add(new Fault(Fault.Kind.ELECT, 500, round, 0));
-                faults.add(new Fault(Fault.Kind.SNAPSHOT, 6_000, round, 0));
-            }
-            return new Schedule(seed, 3, 5, 6, faults);
-        }
-    },
+    /** Holds are granted and run out while the end of an earlier one is under way. */
+    SHORT_STALLS(Workload.MUTEXES, 1, shortStalls()),
+
+    /** Acquires share entries with their cancels. */
+    CACHED_AND_STALLED(Workload.CACHED_LOCKS, 3, shortStalls()),
+
+    /** Leaders do not learn for as long as a session lives that others lead. */
+    DEPOSED_UNAWARES(Workload.MUTEXES, 6, fault(ELECT, 4_000, 0), fault(ISOLATE, 1_000, 8_000)),
+
+    PAUSES(Workload.MUTEXES, 3, fault(PAUSE, 2_000, 2_000)),
+
+    /** A session is opened while the change of its user is under way. */
+    WITHDRAWALS(
+            Workload.MUTEXES,
+            3,
+            fault(STALL, 1_000, 300),
+            fault(WITHDRAW, 0, 0),
+            fault(KILL_CLIENT, 0, 0)),
 
     /** Clients die, and leaders change before the sessions of the dead can end. */
-    MANY_LEADERS {
-        @Override
-        Schedule schedule(long seed) {
-            List<Fault> faults = new ArrayList<>();
-            for (int client = 0; client < 5; client++) {
-                faults.add(new Fault(Fault.Kind.KILL_CLIENT, 300, client, 0));
-            }
-            for (int round = 0; round < 15; round++) {
-                faults.add(new Fault(Fault.Kind.ELECT, 6_000, round, 0));
-            }
-            return new Schedule(seed, 3, 5, 6, faults);
-        }
-    },
+    MANY_LEADERS(Workload.MUTEXES, 6, fault(KILL_CLIENT, 0, 0), fault(ELECT, 5_000, 0)),
 
     /** Clients are cut off while the cluster is lost and founded anew, again and again. */
-    REFOUNDED {
-        @Override
-        Schedule schedule(long seed) {
-            List<Fault> faults = new ArrayList<>();
-            for (int round = 0; round < 4; round++) {
-                faults.add(new Fault(Fault.Kind.SNAPSHOT, 1_000, round, 0));
-                faults.add(new Fault(Fault.Kind.LAG, 500, round, 4_000));
-                faults.add(new Fault(Fault.Kind.LOSSY, 2_000, 0, 12_000));
-                faults.add(new Fault(Fault.Kind.REFOUND, 500, round, 0));
-                faults.add(new Fault(Fault.Kind.ELECT, 12_000, round, 0));
-            }
-            return new Schedule(seed, 3, 5, 2, faults);
-        }
-    };
+    REFOUNDED(
+            Workload.MUTEXES,
+            2,
+            fault(SNAPSHOT, 1_000, 0),
+            fault(LAG, 500, 4_000),
+            fault(CUT_OFF, 1_000, 12_000),
+            fault(REFOUND, 200, 0),
+            fault(ELECT, 11_000, 0));
 
-    private static final Map<Mutation, Narrowed> NEEDED =
-            Map.of(
-                    Mutation.A_SESSION_SURVIVES_ITS_USER, WITHDRAWALS,
-                    Mutation.A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE, WITHDRAWALS,
-                    Mutation.AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER, DEPOSED_UNAWARES,
-                    Mutation.A_PAUSE_COUNTS_AS_SILENCE, PAUSES,
-                    Mutation.A_NEW_LEADER_GIVES_THE_SILENT_THEIR_WHOLE_TIME_AGAIN, MANY_LEADERS,
-                    Mutation.LEASES_BEGIN_ANEW_WITH_EACH_LEADER, MANY_LEADERS,
-                    Mutation.AN_EXPIRY_IS_NOT_BOUND_TO_ITS_GRANT, STALLS,
-                    Mutation.A_RESTORED_CLUSTER_SERVES_AT_ONCE, REFOUNDED,
-                    Mutation.TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY, REFOUNDED,
-                    Mutation.A_LEASE_IS_COUNTED_FROM_THE_ANSWER, LOSSES);
+    private static final int ROUNDS = 6;
 
-    private static final Set<Mutation> OF_SHARED_LOCKS =
-            EnumSet.of(
-                    Mutation.A_READER_OVERTAKES_A_WAITING_WRITER,
-                    Mutation.AN_UPGRADE_IS_GRANTED_BESIDE_A_READER,
-                    Mutation.TWO_READERS_WAIT_TO_UPGRADE,
-                    Mutation.A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY,
-                    Mutation.A_RELEASE_GIVES_BACK_ONE_PERMIT_OF_SEVERAL,
-                    Mutation.A_SNAPSHOT_HAS_ONE_HOLD_OF_EACH_LOCK,
-                    Mutation.A_RETRIED_EXTENSION_EXTENDS_AGAIN,
-                    Mutation.A_HOLD_IS_EXTENDED_AFTER_ITS_END);
+    private final Workload workload;
+    private final int locks;
 
-    private static final Set<Mutation> OF_SETS_AND_RESERVATIONS =
-            EnumSet.of(
-                    Mutation.A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN,
-                    Mutation.A_RELEASE_FREES_ONE_LOCK_OF_A_SET,
-                    Mutation.A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION,
-                    Mutation.A_DETACHED_HOLD_ENDS_AT_ONCE,
-                    Mutation.A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME);
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<Fault> round;
 
-    private static final Set<Mutation> OF_CACHED_LOCKS =
-            EnumSet.of(
-                    Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL,
-                    Mutation.SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY,
-                    Mutation.SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY,
-                    Mutation.A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT,
-                    Mutation.A_SET_RECALLS_ONE_OF_ITS_LOCKS,
-                    Mutation.A_SNAPSHOT_FORGETS_RECALLS,
-                    Mutation.A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL,
-                    Mutation.A_FORCED_RELEASE_ENDS_A_CACHED_HOLD,
-                    Mutation.AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE,
-                    Mutation.A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED);
-
-    /** Returns the schedules in which that bug can show soon. */
-    static Narrowed bestFor(Mutation mutation) {
-        if (mutation == Mutation.A_LATCH_OPENS_EARLY
-                || mutation == Mutation.A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET) {
-            return COUNTS;
-        }
-        if (mutation == Mutation.A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE) {
-            return CACHED_AND_CUT_OFF;
-        }
-        if (OF_CACHED_LOCKS.contains(mutation)) {
-            return CACHED_LOCKS;
-        }
-        if (OF_SHARED_LOCKS.contains(mutation)) {
-            return SHARED_LOCKS;
-        }
-        return OF_SETS_AND_RESERVATIONS.contains(mutation)
-                ? SETS_AND_RESERVATIONS
-                : NEEDED.getOrDefault(mutation, MUTEXES);
+    Narrowed(Workload workload, int locks, Fault... round) {
+        this.workload = workload;
+        this.locks = locks;
+        this.round = List.of(round);
     }
 
-    abstract Schedule schedule(long seed);
+    private static Fault[] mixed() {
+        return new Fault[] {
+            fault(Fault.Kind.CLOSE_CLIENT, 500, 0),
+            fault(STALL, 100, 200),
+            fault(RESET, 100, 0),
+            fault(SNAPSHOT, 400, 0),
+            fault(Fault.Kind.CRASH, 0, 100),
+            fault(KILL_CLIENT, 300, 0),
+            fault(ELECT, 400, 0)
+        };
+    }
+
+    private static Fault[] shortStalls() {
+        return Collections.nCopies(4, fault(STALL, 500, 400)).toArray(Fault[]::new);
+    }
+
+    private static Fault fault(Fault.Kind kind, int afterMillis, int millis) {
+        return new Fault(kind, afterMillis, 0, millis);
+    }
+
+    Schedule schedule(long seed) {
+        List<Fault> faults = new ArrayList<>();
+        Chance chance = new Chance(-seed);
+        for (int left = ROUNDS; left > 0; left--) {
+            int target = (int) chance.between(0, 3);
+            for (Fault fault : round) {
+                faults.add(new Fault(fault.kind(), fault.afterMillis(), target, fault.millis()));
+            }
+        }
+        return new Schedule(seed, 3, 4, locks, workload, faults);
+    }
+
+    /** Returns the schedules in which that bug shows soonest. */
+    static Narrowed bestFor(Mutation mutation) {
+        return switch (mutation) {
+            case AN_EXTENSION_SHORTENS_A_HOLD_ONLY_WHEN_IT_IS_ANSWERED,
+                    A_READER_OVERTAKES_A_WAITING_WRITER,
+                    AN_UPGRADE_IS_GRANTED_BESIDE_A_READER,
+                    TWO_READERS_WAIT_TO_UPGRADE,
+                    A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY,
+                    A_RELEASE_GIVES_BACK_ONE_PERMIT_OF_SEVERAL,
+                    A_SNAPSHOT_HAS_ONE_HOLD_OF_EACH_LOCK,
+                    A_RETRIED_EXTENSION_EXTENDS_AGAIN,
+                    A_HOLD_IS_EXTENDED_AFTER_ITS_END ->
+                    SHARED_LOCKS;
+            case A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN,
+                    A_RELEASE_FREES_ONE_LOCK_OF_A_SET,
+                    A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION,
+                    A_DETACHED_HOLD_ENDS_AT_ONCE,
+                    A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME ->
+                    SETS_AND_RESERVATIONS;
+            case A_LATCH_OPENS_EARLY, A_SNAPSHOT_FORGETS_PERMITS_THAT_WERE_SET -> COUNTS;
+            case A_CANCEL_THAT_OVERTAKES_ITS_ACQUIRE_IS_FORGOTTEN,
+                    A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL,
+                    A_SPARE_TOKEN_IS_USED_TWICE,
+                    SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY,
+                    A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT,
+                    A_SET_RECALLS_ONE_OF_ITS_LOCKS,
+                    A_SNAPSHOT_FORGETS_RECALLS,
+                    A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL,
+                    A_FORCED_RELEASE_ENDS_A_CACHED_HOLD,
+                    AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE,
+                    A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED ->
+                    CACHED_LOCKS;
+            case AN_UPGRADE_SURVIVES_ITS_READ_HOLD -> THREADS;
+            case A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE -> CACHED_AND_CUT_OFF;
+            case A_LEASE_IS_COUNTED_FROM_THE_ANSWER -> LOSSES;
+            case AN_EXPIRY_IS_NOT_CHECKED_AGAIN, AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER ->
+                    STALLS;
+            case SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY -> CACHED_AND_STALLED;
+            case AN_EXPIRY_IS_NOT_BOUND_TO_ITS_GRANT, A_MAX_HOLD_IS_COUNTED_FROM_THE_ANSWER ->
+                    SHORT_STALLS;
+            case KEEP_ALIVES_ARE_CONFIRMED_WITHOUT_A_MAJORITY -> DEPOSED_UNAWARES;
+            case A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN -> LOST_PUSHES;
+            case A_PAUSE_COUNTS_AS_SILENCE -> PAUSES;
+            case A_SESSION_SURVIVES_ITS_USER, A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE -> WITHDRAWALS;
+            case A_NEW_LEADER_GIVES_THE_SILENT_THEIR_WHOLE_TIME_AGAIN,
+                    LEASES_BEGIN_ANEW_WITH_EACH_LEADER ->
+                    MANY_LEADERS;
+            case A_RESTORED_CLUSTER_SERVES_AT_ONCE, TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY ->
+                    REFOUNDED;
+            default -> MUTEXES;
+        };
+    }
 }

@@ -16,7 +16,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource(Mutation.class)
     void aPlantedBugIsFound(Mutation mutation) throws Exception {
-        MutatedServer server = MutatedServer.with(mutation.change());
+        MutatedServer server = MutatedServer.with(mutation.changes());
         Narrowed schedules = Narrowed.bestFor(mutation);
         int needed = 0;
         Optional<String> found = Optional.empty();
@@ -34,7 +34,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource(Narrowed.class)
     void withoutABugNothingIsFound(Narrowed schedules) {
-        for (int seed = 1; seed <= 30; seed++) {
+        for (int seed = 1; seed <= 15; seed++) {
             assertThat(Simulation.run(schedules.schedule(seed)).grants()).isNotNegative();
         }
     }

@@ -44,14 +44,14 @@ class PlantedKindBugsTest {
         private final SourceChange change;
 
         Bug(String file, String before, String after) {
-            change = new SourceChange(file, List.of(before, after));
+            change = new SourceChange(file, before, after);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
     void aPlantedBugIsFound(Bug bug) throws Exception {
-        MutatedServer server = MutatedServer.with(bug.change);
+        MutatedServer server = MutatedServer.with(List.of(bug.change));
         Optional<String> found = Optional.empty();
         for (int seed = 1; seed <= RUNS && found.isEmpty(); seed++) {
             found = server.run(LockSetPropertyTest.class, "allLocksOfASetAreHeldOrNone", seed);

@@ -78,7 +78,7 @@ class PlantedRuleBugsTest {
     @EnumSource(Bug.class)
     void aPlantedBugIsFound(Bug bug) throws Exception {
         MutatedServer server =
-                MutatedServer.with(new SourceChange(bug.file, List.of(bug.before, bug.after)));
+                MutatedServer.with(List.of(new SourceChange(bug.file, bug.before, bug.after)));
         List<String> found = new ArrayList<>();
         for (int seed = 1; seed <= RUNS && found.size() < FINDS; seed++) {
             server.run(bug.check.test, bug.check.method, seed).ifPresent(found::add);

@@ -13,15 +13,13 @@ import java.util.function.IntFunction;
 final class Proposed {
     final long term;
     final SimNode by;
-    final int life;
-    final List<Command> commands = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
     private final List<Consumer<Verdict>> waiting = new ArrayList<>();
     private Entry entry;
 
-    Proposed(long term, SimNode by, int life) {
+    Proposed(long term, SimNode by) {
         this.term = term;
         this.by = by;
-        this.life = life;
     }
 
     void add(Command command, Consumer<Verdict> verdict) {
@@ -44,9 +42,5 @@ final class Proposed {
         for (int slot = 0; slot < told.size(); slot++) {
             told.get(slot).accept(verdicts.apply(slot));
         }
-    }
-
-    void forget() {
-        waiting.clear();
     }
 }

@@ -14,7 +14,7 @@ class RepeatabilityTest {
 
     @Test
     void theSameScheduleDoesTheSameAgain() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= 15; seed++) {
             assertThat(Simulation.run(Schedule.of(seed)))
                     .isEqualTo(Simulation.run(Schedule.of(seed)));
         }
@@ -22,7 +22,8 @@ class RepeatabilityTest {
 
     @Test
     void theSameScheduleFailsTheSameWayAgain() throws Exception {
-        MutatedServer server = MutatedServer.with(Mutation.A_NEW_LEADER_SHORTENS_SESSIONS.change());
+        MutatedServer server =
+                MutatedServer.with(Mutation.A_NEW_LEADER_SHORTENS_SESSIONS.changes());
         Optional<String> first = server.run(Narrowed.MUTEXES, 3);
         assertThat(first).isPresent();
         assertThat(server.run(Narrowed.MUTEXES, 3)).isEqualTo(first);
@@ -31,7 +32,8 @@ class RepeatabilityTest {
     @Test
     void withoutFaultsThereIsStillWorkToDo() {
         Fault later = new Fault(Fault.Kind.SNAPSHOT, 10_000, 0, 0);
-        Simulation.Result result = Simulation.run(new Schedule(1, 3, 4, 2, List.of(later)));
+        Simulation.Result result =
+                Simulation.run(new Schedule(1, 3, 4, 2, Schedule.Workload.MUTEXES, List.of(later)));
         assertThat(result.grants()).isGreaterThan(30);
         assertThat(result.steps()).isGreaterThan(500);
     }

@@ -1,5 +1,12 @@
 package io.raftlock.server.simulation;
 
+import static io.raftlock.server.simulation.Feature.MUTEX;
+import static io.raftlock.server.simulation.Feature.READ_LOCK;
+import static io.raftlock.server.simulation.Feature.SEMAPHORE;
+import static io.raftlock.server.simulation.Feature.SET;
+import static io.raftlock.server.simulation.Feature.STRIPE;
+import static io.raftlock.server.simulation.Feature.WRITE_LOCK;
+
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,37 +21,61 @@ import java.util.stream.Stream;
 record Schedule(
         long seed, int nodes, int clients, int locks, Workload workload, List<Fault> faults) {
     enum Workload {
-        /** Clients only lock and unlock. */
-        MUTEXES,
+        /** Mutexes and stripes are acquired and released. */
+        MUTEXES(0, 0, 20, 10),
         /** Read-write locks and semaphores beside mutexes, and holds that are extended. */
-        SHARED_LOCKS,
+        SHARED_LOCKS(0, 5, 60, 20),
         /** Mutexes alone or together, shortest holds, and holds that are detached and taken up. */
-        SETS_AND_RESERVATIONS,
+        SETS_AND_RESERVATIONS(0, 5, 20, 20),
         /** Latches, and semaphores whose permits change. */
-        COUNTS,
-        /**
-         * Cached locks beside sets and reservations, and an operator with forced releases and
-         * quotas.
-         */
-        CACHED_LOCKS;
+        COUNTS(0, 0, 0, 20),
+        /** Cached locks beside sets and reservations. */
+        CACHED_LOCKS(75, 15, 0, 80),
+        /** Threads own the locks, and take one within another. */
+        THREADS(20, 80, 20, 30),
+        /** Candidates beside callers of the same locks. */
+        ELECTIONS(20, 0, 0, 50);
+
+        /** Of the acquires of single mutexes. */
+        final int cachedPercent;
+
+        /** Of the callers. */
+        final int threadsPercent;
+
+        /** Of the callers that are no threads: those whose grants have a named owner. */
+        final int ownersPercent;
+
+        /** Of the schedules: those with forced releases and quotas. */
+        final int operatorPercent;
+
+        Workload(int cachedPercent, int threadsPercent, int ownersPercent, int operatorPercent) {
+            this.cachedPercent = cachedPercent;
+            this.threadsPercent = threadsPercent;
+            this.ownersPercent = ownersPercent;
+            this.operatorPercent = operatorPercent;
+        }
 
         boolean hasReservations() {
             return this == SETS_AND_RESERVATIONS || this == CACHED_LOCKS;
+        }
+
+        /** Returns how the lock with that number is acquired; more often in a way that repeats. */
+        List<Feature> kindsOf(int lock) {
+            List<Feature> readWrite = List.of(READ_LOCK, READ_LOCK, WRITE_LOCK);
+            return switch (this) {
+                case MUTEXES, ELECTIONS -> List.of(MUTEX, MUTEX, STRIPE);
+                case SHARED_LOCKS ->
+                        lock % 3 == 0 ? readWrite : List.of(lock % 3 == 1 ? SEMAPHORE : MUTEX);
+                case SETS_AND_RESERVATIONS -> List.of(MUTEX, SET);
+                case COUNTS -> List.of(SEMAPHORE);
+                case CACHED_LOCKS -> List.of(MUTEX, MUTEX, MUTEX, MUTEX, SET);
+                case THREADS -> lock % 3 == 0 ? readWrite : List.of(MUTEX);
+            };
         }
     }
 
     Schedule {
         faults = List.copyOf(faults);
-    }
-
-    /** Makes a schedule with mutexes alone. */
-    Schedule(long seed, int nodes, int clients, int locks, List<Fault> faults) {
-        this(seed, nodes, clients, locks, Workload.MUTEXES, faults);
-    }
-
-    /** Returns the schedule with clients that do something else. */
-    Schedule with(Workload other) {
-        return new Schedule(seed, nodes, clients, locks, other, faults);
     }
 
     /** What ends all sessions is rare. */
@@ -68,7 +99,7 @@ record Schedule(
     }
 
     /** Returns the schedule with a user that is added and withdrawn between the other faults. */
-    Schedule withWithdrawals() {
+    private Schedule withWithdrawals() {
         List<Fault> more = new ArrayList<>();
         for (Fault fault : faults) {
             more.add(fault);
@@ -83,8 +114,7 @@ record Schedule(
         return new Schedule(seed, nodes, clients, locks, workload, more);
     }
 
-    /** Draws a schedule with faults of those kinds. */
-    static Schedule of(long seed, Fault.Kind... kinds) {
+    private static Schedule of(long seed, Fault.Kind[] kinds) {
         Chance chance = new Chance(seed);
         List<Fault> faults = new ArrayList<>();
         long count = chance.between(0, 25);
@@ -99,7 +129,7 @@ record Schedule(
         }
         return new Schedule(
                 chance.number(),
-                chance.percent(70) ? 3 : 5,
+                chance.percent(85) ? 3 : 5,
                 (int) chance.between(1, 5),
                 (int) chance.between(1, 6),
                 chance.oneOf(List.of(Workload.values())),

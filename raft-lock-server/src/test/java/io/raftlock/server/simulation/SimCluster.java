@@ -2,15 +2,13 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
-import io.raftlock.protocol.Login;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.format.Formats;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Membership;
-import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Snapshot;
-import io.raftlock.server.lock.SpareTokens;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /**
  * The nodes and the one log that consensus makes of theirs: committed entries, and behind them what
@@ -41,7 +38,7 @@ final class SimCluster {
     final SimNetwork network;
     final History history;
     final List<SimNode> nodes = new ArrayList<>();
-    BiConsumer<Notice, SpareTokens> pushes = (notice, spare) -> {};
+    private final Beliefs beliefs;
 
     /** By index, from 1 on; null stands for an entry of the engine's own. */
     private final List<Proposed> committed = new ArrayList<>();
@@ -57,7 +54,6 @@ final class SimCluster {
 
     private Snapshot backup = Snapshot.EMPTY;
     private long refoundedAtNanos;
-    private int secrets;
 
     /** How long leaders have worked undisturbed, and how often that began anew. */
     private long ledMillis;
@@ -69,16 +65,25 @@ final class SimCluster {
     /** When a session got its checkpoint, in terms of the above. */
     private record Noted(long ledMillis, int beginnings, long ttlMillis) {}
 
-    SimCluster(Timeline timeline, Chance chance, SimNetwork network, int size) {
-        this.timeline = timeline;
-        this.chance = chance;
-        this.network = network;
-        history = new History();
-        upgradedAtNanos = chance.percent(70) ? 0 : chance.millisBetween(0, 20_000);
-        for (int id = 0; id < size; id++) {
-            nodes.add(new SimNode(id, this));
+    SimCluster(World world) {
+        timeline = world.timeline;
+        chance = world.chance;
+        history = world.history;
+        beliefs = world.beliefs;
+        network = new SimNetwork(world, this);
+        upgradedAtNanos = chance.percent(85) ? 0 : chance.millisBetween(0, 12_000);
+        for (int id = 1; id <= world.schedule.nodes(); id++) {
+            nodes.add(new SimNode("node-" + id + ":7401", this));
         }
         watch();
+    }
+
+    String[] addresses() {
+        return nodes.stream().map(node -> node.address).toArray(String[]::new);
+    }
+
+    SimNode node(String address) {
+        return nodes.stream().filter(node -> node.address.equals(address)).findAny().orElseThrow();
     }
 
     /** The last of the old versions is replaced at some time, or was before. */
@@ -98,16 +103,8 @@ final class SimCluster {
         return leader;
     }
 
-    long term() {
-        return term;
-    }
-
     boolean leads(SimNode node, long inTerm) {
         return node == leader && inTerm == term;
-    }
-
-    int leaderHint() {
-        return leader == null ? 0 : leader.id;
     }
 
     // -- the log
@@ -138,13 +135,21 @@ final class SimCluster {
             committed.add(next);
         } while (next != proposed);
         leader.applyTo(commitIndex());
-        nodes.stream().filter(node -> node != leader).forEach(SimNode::catchUpLater);
+        for (SimNode node : nodes) {
+            if (node != leader) {
+                node.catchUpLater();
+            }
+        }
     }
 
     // -- elections
 
     private boolean hasMajority() {
-        return nodes.stream().filter(SimNode::isAvailable).count() > nodes.size() / 2;
+        int available = 0;
+        for (SimNode node : nodes) {
+            available += node.isAvailable() ? 1 : 0;
+        }
+        return available > nodes.size() / 2;
     }
 
     private void watch() {
@@ -189,8 +194,10 @@ final class SimCluster {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 
-    /** The first node to apply it tells what an entry has changed. */
-    void silencesAre(Map<SessionId, Long> ttlMillisOfSilent) {
+    /** The first node to apply it reports each entry. */
+    void logHasGrown() {
+        beliefs.checkAll();
+        Map<SessionId, Long> ttlMillisOfSilent = Lifetimes.silentSessions(history.state());
         noted.keySet().retainAll(ttlMillisOfSilent.keySet());
         ttlMillisOfSilent.forEach(
                 (session, ttl) ->
@@ -218,21 +225,14 @@ final class SimCluster {
         next.applyTo(commitIndex());
         next.startLeading(term);
         committed.add(null);
-    }
-
-    /** All clients need a new secret, which they have at once. */
-    void withdrawUser() {
-        if (leader != null) {
-            secrets++;
-            leader.withdrawUser(Login.hash(String.valueOf(secrets)));
-        }
+        nodes.forEach(SimNode::catchUpLater);
     }
 
     // -- the cluster is lost
 
     void backUp() {
         if (leader != null && leader.isWorking()) {
-            backup = leader.machine().snapshot();
+            backup = leader.read(LockStateMachine::snapshot);
         }
     }
 
@@ -249,7 +249,7 @@ final class SimCluster {
                 fromBackup
                         ? backup
                         : nodes.stream()
-                                .map(node -> node.machine().snapshot())
+                                .map(node -> node.read(LockStateMachine::snapshot))
                                 .min(Comparator.comparingLong(Snapshot::appliedIndex))
                                 .orElseThrow();
         Snapshot first = firstState(copy);
@@ -278,6 +278,15 @@ final class SimCluster {
 
     void stall(long millis) {
         stalledUntilNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    long stalledForNanos() {
+        return Math.max(0, stalledUntilNanos - timeline.nowNanos());
+    }
+
+    void heal() {
+        network.calmDown();
+        nodes.forEach(SimNode::heal);
     }
 
     void refuse(long millis) {

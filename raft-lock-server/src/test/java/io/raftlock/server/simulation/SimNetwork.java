@@ -1,44 +1,206 @@
 package io.raftlock.server.simulation;
 
-/** Loses, delays, reorders and repeats messages between clients and nodes. */
+import io.raftlock.client.internal.link.Transport;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.ResponseFrame;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Connections between clients and nodes, like those of TCP: frames arrive in order or not at all. A
+ * connection can be slow, stall in either direction, be reset, or fall silent for good.
+ */
 final class SimNetwork {
+    private final World world;
     private final Timeline timeline;
     private final Chance chance;
+    private final SimCluster cluster;
+    private final List<Link> links = new ArrayList<>();
+
+    /** How many frames meet trouble while no fault is in force. */
+    private double troublePercent;
+
     private long lossyUntilNanos;
-    private boolean calm;
 
-    SimNetwork(Timeline timeline, Chance chance) {
-        this.timeline = timeline;
-        this.chance = chance;
+    SimNetwork(World world, SimCluster cluster) {
+        this.world = world;
+        this.cluster = cluster;
+        timeline = world.timeline;
+        chance = world.chance;
+        troublePercent = chance.oneOf(List.of(0.2, 1.0, 4.0));
     }
 
-    void loseMost(long millis) {
-        lossyUntilNanos = timeline.nowNanos() + millis * 1_000_000;
+    void beLossy(long millis) {
+        lossyUntilNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** From now on every message arrives, once, soon. */
+    /** From now on new frames meet no trouble. Connections that are silent stay so. */
     void calmDown() {
-        calm = true;
+        troublePercent = 0;
+        lossyUntilNanos = 0;
     }
 
-    void send(Runnable arrival) {
-        if (calm) {
-            timeline.in(chance.millisBetween(0.1, 3), arrival);
-            return;
-        }
-        boolean lossy = timeline.nowNanos() < lossyUntilNanos;
-        if (!chance.percent(lossy ? 80 : 3)) {
-            timeline.in(delayNanos(), arrival);
-        }
-        if (chance.percent(3)) {
-            timeline.in(delayNanos(), arrival);
-        }
+    Link connect(ClientProcess client, String address, Transport.Listener listener) {
+        Link link = new Link(client, cluster.node(address), listener);
+        links.add(link);
+        link.toNode.send(link::accept);
+        return link;
     }
 
-    private long delayNanos() {
-        if (chance.percent(0.5)) {
-            return chance.millisBetween(0, 15_000);
+    void resetAll() {
+        List.copyOf(links).forEach(Link::reset);
+    }
+
+    /** A process has died, or its whole machine, which tells nobody. */
+    void died(Object process) {
+        boolean isSilent = chance.percent(30);
+        Predicate<Link> isOwn = link -> link.client == process || link.node == process;
+        links.stream().filter(isOwn).toList().forEach(isSilent ? Link::fallSilent : Link::reset);
+    }
+
+    /** One connection. Its methods are those of the client's end. */
+    final class Link implements Transport.Connection {
+        private final ClientProcess client;
+        private final SimNode node;
+        private final Transport.Listener listener;
+        private final ConnectionChecks checks;
+        private final Pipe toNode = new Pipe();
+        private final Pipe toClient = new Pipe();
+        private VirtualNode<?>.Connection accepted;
+
+        /** Null while the node's end is not open. */
+        private Lane nodeLane;
+
+        private boolean isBroken;
+        private boolean isClosedAtClient;
+
+        private Link(ClientProcess client, SimNode node, Transport.Listener listener) {
+            this.client = client;
+            this.node = node;
+            this.listener = listener;
+            checks = new ConnectionChecks(world, node);
         }
-        return chance.percent(5) ? chance.millisBetween(0, 800) : chance.millisBetween(0.1, 5);
+
+        private void accept() {
+            if (node.isDown() || isBroken) {
+                toClient.send(this::closeAtClient);
+                return;
+            }
+            // The kernel accepts it also for a process that is paused.
+            nodeLane = node.sockets();
+            nodeLane.run(() -> accepted = node.accept(this::respond, this::closeByNode));
+            toClient.send(() -> atClient(listener::connected));
+        }
+
+        @Override
+        public void send(RequestFrame sent) {
+            RequestFrame frame = Bytes.written(sent);
+            timeline.trace(this, "sends", frame);
+            toNode.send(
+                    () -> {
+                        if (nodeLane != null) {
+                            checks.arrived(frame);
+                            nodeLane.run(() -> accepted.receive(frame));
+                        }
+                    });
+        }
+
+        private void respond(ResponseFrame sent) {
+            ResponseFrame frame = Bytes.written(sent);
+            checks.written(frame);
+            toClient.send(
+                    () ->
+                            atClient(
+                                    () -> {
+                                        timeline.trace(this, "receives", frame);
+                                        world.beliefs.told(client, frame.response());
+                                        listener.received(frame);
+                                    }));
+        }
+
+        /** What was sent before still arrives. */
+        @Override
+        public void close() {
+            isClosedAtClient = true;
+            links.remove(this);
+            toNode.send(this::closeAtNode);
+        }
+
+        private void atClient(Runnable event) {
+            client.onSocket(
+                    () -> {
+                        if (!isClosedAtClient) {
+                            event.run();
+                        }
+                    });
+        }
+
+        private void closeAtNode() {
+            if (nodeLane != null) {
+                nodeLane.run(() -> accepted.close());
+                nodeLane = null;
+            }
+        }
+
+        private void closeByNode() {
+            nodeLane = null;
+            toClient.send(this::closeAtClient);
+        }
+
+        private void closeAtClient() {
+            atClient(
+                    () -> {
+                        close();
+                        listener.closed("connection reset");
+                    });
+        }
+
+        private void fallSilent() {
+            isBroken = true;
+            links.remove(this);
+        }
+
+        /** Frames that are on their way arrive only if they are faster than the news. */
+        private void reset() {
+            fallSilent();
+            timeline.in(chance.millisBetween(0, 10), this::closeAtNode);
+            timeline.in(chance.millisBetween(0, 10), this::closeAtClient);
+        }
+
+        @Override
+        public String toString() {
+            return client + " at " + node.address;
+        }
+
+        /** One direction. */
+        private final class Pipe {
+            private long lastArrivalNanos;
+
+            void send(Runnable arrival) {
+                long now = timeline.nowNanos();
+                long delayNanos = chance.millisBetween(0.1, 3);
+                if (!isBroken && chance.percent(now < lossyUntilNanos ? 35 : troublePercent)) {
+                    delayNanos += trouble();
+                }
+                if (!isBroken) {
+                    long leavesNanos = Math.max(now, client.cutOffUntilNanos());
+                    lastArrivalNanos = Math.max(lastArrivalNanos, leavesNanos + delayNanos);
+                    timeline.in(lastArrivalNanos - now, arrival);
+                }
+            }
+
+            /** Breaks the connection, or returns for how long this direction stalls. */
+            private long trouble() {
+                if (chance.percent(30)) {
+                    reset();
+                } else if (chance.percent(7)) {
+                    fallSilent();
+                }
+                return chance.millisBetween(0, chance.percent(10) ? 8_000 : 600);
+            }
+        }
     }
 }

@@ -2,120 +2,120 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
-import io.raftlock.protocol.LockName;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Runs one schedule: first everything goes wrong that is in it, then nothing does any more. */
 final class Simulation {
-    /** What a program needs to take up a hold that another one has detached. */
-    record DetachedHold(LockName name, long token, long secret) {}
-
     /** What one run did. */
-    record Result(long steps, long entries, long grants, long takes, long trueMillis) {}
+    record Result(
+            long steps, long entries, long grants, long trueNanos, Map<Feature, Long> exercised) {}
 
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long AFTER_FAULTS_MILLIS = 1_500;
-    private static final int MAX_DETACHED = 6;
+    private static final long CHECK_MILLIS = 200;
 
-    private final Timeline timeline = new Timeline();
+    private final World world;
+    private final Timeline timeline;
     private final Schedule schedule;
     private final SimCluster cluster;
-    private final SimNetwork network;
-    private final List<SimClient> clients = new ArrayList<>();
-    private final List<SimLock> locks = new ArrayList<>();
-    private final List<DetachedHold> detachedHolds = new ArrayList<>();
-    private final Takes takes;
-    private final boolean quiet;
-    private boolean faultsOver;
+    private final SimOperator operator;
+
+    /** All that were ever started. */
+    private final List<Program> programs = new ArrayList<>();
+
+    /** One for each client of the schedule. */
+    private final List<Program> running = new ArrayList<>();
 
     private Simulation(Schedule schedule) {
         this.schedule = schedule;
-        Chance chance = new Chance(schedule.seed());
-        quiet = chance.percent(35);
-        network = new SimNetwork(timeline, chance);
-        cluster = new SimCluster(timeline, chance, network, schedule.nodes());
-        takes = new Takes(cluster.history);
-        cluster.pushes = (notice, spare) -> clients.forEach(client -> client.pushed(notice, spare));
-        for (int lock = 0; lock < schedule.locks(); lock++) {
-            locks.add(
-                    switch (schedule.workload()) {
-                        case MUTEXES, SETS_AND_RESERVATIONS, CACHED_LOCKS -> SimLock.mutex(lock);
-                        case SHARED_LOCKS -> SimLock.ofAnyKind(lock);
-                        case COUNTS -> SimLock.counted(lock);
-                    });
-        }
-        for (int client = 0; client < schedule.clients(); client++) {
-            clients.add(new SimClient(this, cluster));
-        }
+        world = new World(schedule);
+        timeline = world.timeline;
+        cluster = new SimCluster(world);
+        operator = new SimOperator(world, cluster);
     }
 
+    /**
+     * Returns what the run did.
+     *
+     * @throws Violation if it broke a promise
+     */
     static Result run(Schedule schedule) {
-        return new Simulation(schedule).run();
-    }
-
-    List<SimLock> locks() {
-        return locks;
-    }
-
-    Takes takes() {
-        return takes;
-    }
-
-    Schedule.Workload workload() {
-        return schedule.workload();
-    }
-
-    /** Returns some holds that were detached lately; any client may take them up. */
-    List<DetachedHold> detachedHolds() {
-        return detachedHolds;
-    }
-
-    void detached(DetachedHold hold) {
-        detachedHolds.add(hold);
-        if (detachedHolds.size() > MAX_DETACHED) {
-            detachedHolds.remove(0);
+        Simulation simulation = new Simulation(schedule);
+        LogWatch logs = LogWatch.start(simulation.timeline);
+        try {
+            return simulation.run();
+        } finally {
+            simulation.world.threads.killAll();
+            logs.end();
         }
-    }
-
-    /** Whether most of the clients say little. */
-    boolean isQuiet() {
-        return quiet;
     }
 
     private Result run() {
+        for (int client = 0; client < schedule.clients(); client++) {
+            running.add(startProgram());
+        }
         long at = 500;
         for (Fault fault : schedule.faults()) {
             at += fault.afterMillis();
             timeline.inMillis(at, () -> inflict(fault));
         }
-        timeline.inMillis(at + AFTER_FAULTS_MILLIS, () -> faultsOver = true);
-        if (workload() == Schedule.Workload.CACHED_LOCKS) {
-            new SimOperator(cluster, locks).workFor(at + AFTER_FAULTS_MILLIS);
+        if (world.chance.percent(schedule.workload().operatorPercent)) {
+            operator.workFor(at + AFTER_FAULTS_MILLIS);
         }
-        while (!faultsOver) {
-            step();
+        while (timeline.nowNanos() < TimeUnit.MILLISECONDS.toNanos(at + AFTER_FAULTS_MILLIS)) {
+            runFor(CHECK_MILLIS);
+            for (int client = 0; client < running.size(); client++) {
+                if (running.get(client).isDenied()) {
+                    replace(client).close();
+                }
+            }
         }
         finish();
         return new Result(
                 timeline.steps(),
-                cluster.history.entries(),
-                cluster.history.grants(),
-                takes.count(),
-                TimeUnit.NANOSECONDS.toMillis(timeline.nowNanos()));
+                world.history.entries(),
+                world.history.grants(),
+                timeline.nowNanos(),
+                world.exercised);
     }
 
-    private void step() {
-        timeline.step();
-        clients.forEach(SimClient::checkBeliefs);
+    private void runFor(long millis) {
+        long endNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (timeline.nowNanos() < endNanos) {
+            timeline.step();
+        }
+    }
+
+    private Program startProgram() {
+        boolean hasUsers =
+                schedule.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WITHDRAW);
+        Program program =
+                new Program(
+                        world,
+                        cluster.network,
+                        cluster.addresses(),
+                        hasUsers ? Optional.of(operator.credentials()) : Optional.empty());
+        programs.add(program);
+        return program;
+    }
+
+    /** Starts another program in the place of one, which is returned. */
+    private Program replace(int client) {
+        return running.set(client, startProgram());
     }
 
     private void inflict(Fault fault) {
         SimNode node = cluster.nodes.get(fault.target() % cluster.nodes.size());
+        int client = fault.target() % running.size();
+        timeline.trace(node.address, "or a client meets", fault);
         switch (fault.kind()) {
             case ELECT -> cluster.elect(node);
             case CRASH -> node.crash(fault.millis());
@@ -126,68 +126,63 @@ final class Simulation {
                 node.save();
                 cluster.backUp();
             }
-            case INSTALL -> install(node);
-            case KILL_CLIENT -> replaceClient(fault.target() % clients.size());
-            case LOSSY -> network.loseMost(fault.millis());
+            case INSTALL -> Optional.ofNullable(cluster.leader()).ifPresent(node::install);
+            case KILL_CLIENT -> replace(client).kill();
+            case CLOSE_CLIENT -> replace(client).close();
+            case PAUSE_CLIENT -> running.get(client).process.pause(fault.millis());
+            case CUT_OFF -> running.get(client).process.cutOff(fault.millis());
+            case LOSSY -> cluster.network.beLossy(fault.millis());
+            case RESET -> cluster.network.resetAll();
             case STALL -> cluster.stall(fault.millis());
             case REFUSE -> cluster.refuse(fault.millis());
-            case WITHDRAW -> cluster.withdrawUser();
+            case WITHDRAW -> operator.withdrawUser();
             case REFOUND -> cluster.refound(fault.target() % 2 == 0);
             case BLACKOUT -> cluster.nodes.forEach(each -> each.crash(fault.millis()));
         }
     }
 
-    private void install(SimNode node) {
-        if (cluster.leader() != null) {
-            node.install(cluster.leader());
+    /** With the faults over, every call ends and nothing is left. */
+    private void finish() {
+        cluster.heal();
+        programs.forEach(Program::finish);
+        await("a call has not ended", () -> programs.stream().allMatch(Program::isIdle));
+        // While the sessions last: their end would also end what a client has forgotten.
+        await("a lock is left", () -> world.history.state().locks().isEmpty());
+        programs.forEach(Program::close);
+        await("a client does not close", () -> programs.stream().allMatch(Program::isIdle));
+        await("a session or a deadline is left", this::isEmpty);
+        long counted = world.history.counted();
+        require(
+                world.countedAtLeast <= counted && counted <= world.countedAtMost,
+                "latches are counted down by %d instead of %d to %d",
+                counted,
+                world.countedAtLeast,
+                world.countedAtMost);
+        for (SimNode node : cluster.nodes) {
+            node.applyTo(cluster.commitIndex());
+            world.history.checkState(node.read(LockStateMachine::snapshot));
         }
     }
 
-    private void replaceClient(int index) {
-        clients.get(index).kill();
-        clients.add(new SimClient(this, cluster));
-    }
-
-    /** With the faults over, everybody is served and nothing is left. */
-    private void finish() {
-        network.calmDown();
-        cluster.nodes.forEach(SimNode::heal);
-        clients.forEach(SimClient::finish);
+    private void await(String otherwise, BooleanSupplier condition) {
         long deadline = timeline.nowNanos() + CALM_NANOS;
-        while (!isDone()) {
+        while (!condition.getAsBoolean()) {
             require(
                     timeline.nowNanos() < deadline,
-                    "after a minute without faults there is left: %s",
-                    cluster.leader() == null ? "no leader" : cluster.leader().machine().snapshot());
-            for (int some = 0; some < 50; some++) {
-                step();
-            }
+                    "after a minute without faults, %s: %s",
+                    otherwise,
+                    world.history.state());
+            operator.liftAllQuotas();
+            runFor(CHECK_MILLIS);
         }
-        checkNodesAgree();
     }
 
-    private boolean isDone() {
-        return clients.stream().allMatch(SimClient::isFinished)
+    private boolean isEmpty() {
+        Snapshot state = world.history.state();
+        return state.sessions().isEmpty()
+                && state.locks().isEmpty()
                 && cluster.leader() != null
                 && cluster.leader().isWorking()
-                && cluster.leader().machine().sessionCount() == 0
-                && !cluster.leader().machine().hasDeadlines();
-    }
-
-    private void checkNodesAgree() {
-        long last = cluster.commitIndex();
-        Snapshot state = null;
-        for (SimNode node : cluster.nodes) {
-            node.applyTo(last);
-            LockStateMachine machine = node.machine();
-            require(machine.holdCount() == 0, "a hold is left");
-            require(machine.waiterCount() == 0, "a waiter is left");
-            require(!machine.hasDeadlines(), "a deadline is left");
-            require(machine.snapshot().locks().isEmpty(), "a lock is left");
-            require(
-                    state == null || state.equals(machine.snapshot()),
-                    "two nodes differ at the end");
-            state = machine.snapshot();
-        }
+                && !cluster.leader().read(LockStateMachine::hasDeadlines);
     }
 }

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
 /**
- * Draws schedules from seeds and runs them. A failure names its seed. With these arguments {@code
+ * Draws schedules from seeds and runs them. A failure names its seeds. With these arguments {@code
  * scripts/test} replays one, or runs many more, and nothing else:
  *
  * <pre>
- * -Dsimulation.seed=SEED SELECT
+ * -Dsimulation.seed=SEED -Dsimulation.trace=true SELECT
  * -Psim -Dschedules=100000 -Dsimulation.first=5000 SELECT
  *
  * SELECT: -pl raft-lock-server -am -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false
@@ -17,55 +22,69 @@ import org.junit.jupiter.api.Test;
  * </pre>
  */
 class SimulationTest {
-    private static final long FIRST_SEED = 1;
+    private static final int MAX_FAILURES = 20;
+    private static final int SCHEDULES_PER_LINE = 1_000;
+
+    /** Fewer schedules may miss a rare feature. */
+    private static final int ENOUGH_FOR_ALL_FEATURES = 300;
+
+    private final Map<Feature, Long> exercised = new EnumMap<>(Feature.class);
+    private final List<String> failures = new ArrayList<>();
+    private long steps;
+    private long entries;
+    private long grants;
+    private long trueMillis;
 
     @Test
     void randomFaultsBreakNoPromise() {
         Long only = Long.getLong("simulation.seed");
         if (only != null) {
             System.out.println(only + ": " + Schedule.of(only));
-            System.out.println(run(only));
+            System.out.println(Simulation.run(Schedule.of(only)));
             return;
         }
         long schedules = Long.getLong("simulation.schedules", 500);
-        long first = Long.getLong("simulation.first", FIRST_SEED);
-        long steps = 0;
-        long entries = 0;
-        long grants = 0;
-        long takes = 0;
-        long trueMillis = 0;
-        long started = System.nanoTime();
-        for (long seed = first; seed < first + schedules; seed++) {
-            Simulation.Result result = run(seed);
+        long first = Long.getLong("simulation.first", 1);
+        long startNanos = System.nanoTime();
+        for (long done = 1; done <= schedules && failures.size() < MAX_FAILURES; done++) {
+            run(first + done - 1);
+            if (done % SCHEDULES_PER_LINE == 0 || done == schedules) {
+                report(done, startNanos);
+            }
+        }
+        System.out.println("simulation: exercised " + exercised);
+        assertThat(failures).as("replay with -Dsimulation.seed=SEED").isEmpty();
+        if (schedules >= ENOUGH_FOR_ALL_FEATURES) {
+            assertThat(exercised).containsOnlyKeys(Feature.values());
+        }
+    }
+
+    private void run(long seed) {
+        try {
+            Simulation.Result result = Simulation.run(Schedule.of(seed));
             steps += result.steps();
             entries += result.entries();
             grants += result.grants();
-            takes += result.takes();
-            trueMillis += result.trueMillis();
+            trueMillis += result.trueNanos() / 1_000_000;
+            result.exercised()
+                    .forEach((feature, count) -> exercised.merge(feature, count, Long::sum));
+        } catch (Violation violation) {
+            String failure = "seed %d: %.400s".formatted(seed, violation.getMessage());
+            failures.add(failure);
+            System.out.println("simulation: " + failure);
         }
-        System.out.printf(
-                "simulation: %,d steps in %,d schedules, %,d entries, %,d grants,"
-                        + " %,d takes of cached locks, %,d s simulated in %,d ms%n",
-                steps,
-                schedules,
-                entries,
-                grants,
-                takes,
-                trueMillis / 1_000,
-                (System.nanoTime() - started) / 1_000_000);
-        assertThat(steps).isGreaterThan(10_000);
-        assertThat(grants).isGreaterThan(schedules);
-        assertThat(takes).isGreaterThan(schedules);
     }
 
-    private static Simulation.Result run(long seed) {
-        try {
-            return Simulation.run(Schedule.of(seed));
-        } catch (AssertionError | RuntimeException broken) {
-            throw new AssertionError(
-                    "seed %d: %s; replay with -Dsimulation.seed=%d"
-                            .formatted(seed, broken.getMessage(), seed),
-                    broken);
-        }
+    private void report(long schedules, long startNanos) {
+        System.out.printf(
+                "simulation: %,d schedules, %d failed, %,d steps, %,d entries, %,d grants,"
+                        + " %,d s simulated in %,d ms%n",
+                schedules,
+                failures.size(),
+                steps,
+                entries,
+                grants,
+                trueMillis / 1_000,
+                (System.nanoTime() - startNanos) / 1_000_000);
     }
 }

@@ -1,0 +1,280 @@
+package io.raftlock.server.simulation;
+
+import static io.raftlock.server.simulation.Violation.require;
+
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.SessionState;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.Grant;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The holds that programs have been given through the API, compared with the log and with each
+ * other: no belief is stale, holders exclude each other, and tokens rise.
+ */
+final class Beliefs {
+    static final long NO_TOKEN = 0;
+
+    /** An acquire, as its client numbers it over all its sessions. */
+    private record Numbered(ClientProcess client, long number) {}
+
+    private final World world;
+    private final List<Program> programs = new ArrayList<>();
+    private final List<Belief> current = new ArrayList<>();
+    private final Map<LockName, Long> highestTokens = new HashMap<>();
+    private final Map<LockName, Long> exclusiveTokens = new HashMap<>();
+    private final Map<Numbered, Long> recalledAtStep = new HashMap<>();
+
+    /** By when a client has to give a hold up, after what it was told. */
+    private final Map<Numbered, Long> toldEndNanos = new HashMap<>();
+
+    Beliefs(World world) {
+        this.world = world;
+    }
+
+    /**
+     * A call has returned a hold.
+     *
+     * @param remaining asks the client; null if only the holder's thread can
+     */
+    Belief add(Call call, long token, Supplier<Duration> remaining) {
+        Belief added = new Belief(call, token, remaining);
+        added.observe(remaining == null ? call.lock.remaining() : remaining.get());
+        for (Belief other : current) {
+            require(!added.conflictsWith(other), "%s is granted beside %s", added, other);
+        }
+        if (token != NO_TOKEN && !added.isTakenAway()) {
+            call.names.forEach(name -> checkToken(name, added));
+        }
+        current.add(added);
+        return added;
+    }
+
+    private void checkToken(LockName name, Belief added) {
+        boolean isExclusive = added.call.isExclusive;
+        long last = (isExclusive ? highestTokens : exclusiveTokens).getOrDefault(name, 0L);
+        require(added.token > last, "%s comes after token %d", added, last);
+        highestTokens.merge(name, added.token, Math::max);
+        if (isExclusive) {
+            exclusiveTokens.put(name, added.token);
+        }
+    }
+
+    /** To be called whenever the log has changed. */
+    void checkAll() {
+        programs.forEach(this::checkSession);
+        for (Belief belief : current) {
+            belief.observe(belief.remaining == null ? Duration.ZERO : belief.remaining.get());
+        }
+    }
+
+    private void checkSession(Program program) {
+        SessionState state = program.client.sessionState();
+        if (state == SessionState.ACTIVE || state == SessionState.SUSPECT) {
+            SessionId session = program.client.sessionId().orElseThrow();
+            require(
+                    world.history.isAlive(session) || world.history.isWithdrawn(session),
+                    "session %s has ended under its client",
+                    session);
+        }
+    }
+
+    void watch(Program started) {
+        programs.add(started);
+    }
+
+    void forget(Program dead) {
+        programs.remove(dead);
+        current.removeIf(belief -> belief.call.program == dead);
+    }
+
+    /** A frame reaches the client's loop. */
+    void told(ClientProcess client, Response response) {
+        if (response instanceof Response.Recall recall) {
+            recalled(client, recall);
+        } else if (response instanceof Response.KeptAlive answer) {
+            answer.recalled().forEach(recall -> recalled(client, recall));
+            answer.gone().forEach(number -> endsIn(new Numbered(client, number), 0));
+        }
+    }
+
+    private void recalled(ClientProcess client, Response.Recall recall) {
+        Numbered hold = new Numbered(client, recall.number());
+        recalledAtStep.putIfAbsent(hold, world.timeline.steps());
+        if (recall.graceMillis() > 0) {
+            endsIn(hold, TimeUnit.MILLISECONDS.toNanos(recall.graceMillis()));
+        }
+    }
+
+    private void endsIn(Numbered hold, long nanos) {
+        toldEndNanos.merge(hold, world.timeline.nowNanos() + nanos, Math::min);
+    }
+
+    /** One hold in the hands of a program. */
+    final class Belief {
+        final Call call;
+        final long token;
+        private final Supplier<Duration> remaining;
+
+        /** Of the hold in the log; null for a lock that is held within its client alone. */
+        private final Claim claim;
+
+        /** The latest end that {@code remaining()} has named, in true time. */
+        private long promisedUntilNanos;
+
+        private boolean isFromCache;
+        private boolean isExtending;
+        private boolean wasExtended;
+
+        private Belief(Call call, long token, Supplier<Duration> remaining) {
+            this.call = call;
+            this.token = token;
+            this.remaining = remaining;
+            claim = token == NO_TOKEN ? null : findClaim();
+        }
+
+        private Claim findClaim() {
+            SessionId session = call.program.client.sessionId().orElse(null);
+            require(session != null, "%s is granted without a session", this);
+            Grant grant = world.history.grantOf(session, call.names, call.metadata, token);
+            require(grant != null, "the log has not granted %s", this);
+            isFromCache = token != grant.token();
+            if (isFromCache) {
+                world.count(Feature.CACHED_TAKE);
+                Long recalled = recalledAtStep.get(numbered(grant.claim()));
+                require(
+                        recalled == null || recalled >= call.beganAtStep,
+                        "%s is taken after its recall",
+                        this);
+            }
+            return grant.claim();
+        }
+
+        private Numbered numbered(Claim of) {
+            return new Numbered(call.program.process, of.number());
+        }
+
+        /** Checks what the client says now, and what it has promised before. */
+        void observe(Duration left) {
+            long now = world.timeline.nowNanos();
+            long endNanos = now + call.program.process.trueNanos(left);
+            if (!isExtending) {
+                promisedUntilNanos = Math.max(promisedUntilNanos, endNanos);
+            }
+            if (claim == null || world.history.isWithdrawn(claim.session())) {
+                return;
+            }
+            if (!left.isZero()) {
+                require(
+                        endNanos <= toldEndNanos.getOrDefault(numbered(claim), Long.MAX_VALUE),
+                        "%s outlasts the end that its client was told",
+                        this);
+                // Who has not heard of a forced release can rely on its token alone.
+                require(
+                        isInLog() || recalls().isEnforced(claim),
+                        "%s is believed, and the log has ended it",
+                        this);
+            } else if (isPromised()) {
+                require(isInLog() || isTakenAway(), "%s ends before remaining() said", this);
+            }
+        }
+
+        private boolean isPromised() {
+            return world.timeline.nowNanos() < promisedUntilNanos && !call.program.isClosing();
+        }
+
+        boolean isFromCache() {
+            return isFromCache;
+        }
+
+        boolean isInLog() {
+            return claim != null && world.history.isHeld(claim);
+        }
+
+        private ModelRecalls recalls() {
+            return world.history.recalls(claim.session());
+        }
+
+        /** Whether an operator has stepped in, which voids the promises to the holder. */
+        private boolean isTakenAway() {
+            return world.history.isWithdrawn(claim.session()) || recalls().isForced(claim);
+        }
+
+        private boolean conflictsWith(Belief other) {
+            if (call.caller == other.call.caller
+                    || !(call.isExclusive || other.call.isExclusive)
+                    || Collections.disjoint(call.names, other.call.names)
+                    || !other.isBelieved()) {
+                return false;
+            }
+            if (claim == null || other.claim == null) {
+                return call.program == other.call.program;
+            }
+            return !isTakenAway() && !other.isTakenAway();
+        }
+
+        private boolean isBelieved() {
+            return remaining == null ? isPromised() : !remaining.get().isZero();
+        }
+
+        void checkIsUpgradeOf(Belief read) {
+            require(
+                    read.isTakenAway() || world.history.wasUpgrade(claim),
+                    "%s is granted after the end of its read hold",
+                    this);
+        }
+
+        /** An extension may also shorten the hold. */
+        void extending(boolean isUnderWay) {
+            isExtending = isUnderWay;
+            wasExtended = true;
+            promisedUntilNanos = 0;
+        }
+
+        /** The holder is about to release or detach it. */
+        void end() {
+            current.remove(this);
+        }
+
+        /**
+         * Checks the result of the release or detach.
+         *
+         * @param failure null if it has succeeded
+         */
+        void ended(Throwable failure) {
+            if (failure == null) {
+                require(
+                        !isInLog()
+                                || claim.lock().terms().isCached()
+                                || world.history.isEnded(claim.session()),
+                        "%s is released, and the log still has it",
+                        this);
+            } else if (failure instanceof LockLostException lost
+                    && lost.reason() == LossReason.NO_LONGER_HELD) {
+                require(
+                        wasExtended || claim.lock().maxHoldMillis() > 0 || isTakenAway(),
+                        "%s is said to have ended before its release",
+                        this);
+            } else {
+                call.program.expectOfHold(failure);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "the hold of %s with token %d (%s)".formatted(call.names, token, call.metadata);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.raftlock.server.simulation;
+
+/**
+ * What a simulation has to exercise. Each is counted when it has its effect, not when it is tried.
+ */
+enum Feature {
+    // Kinds
+    MUTEX,
+    READ_LOCK,
+    WRITE_LOCK,
+    SEMAPHORE,
+    SET,
+    STRIPE,
+    LATCH_OPENED,
+    LISTENING_LEADER,
+    WORKING_LEADER,
+
+    // Options
+    MAX_HOLD_REACHED,
+    MIN_HOLD,
+    REPLACING_MIN_HOLD,
+    NAMED_OWNER,
+    PROGRESS_REPORTED,
+    CACHED_TAKE,
+    RENEWED_TOKENS,
+    REFUSED_IN_OUTAGE,
+    FAILED_AS_UNAVAILABLE,
+    LOCAL_HOLD,
+    LIFETIME,
+
+    // Calls
+    THREAD_HOLD,
+    REENTRY,
+    UPGRADE,
+    DOWNGRADE,
+    DEADLOCK_REFUSED,
+    EXTENSION,
+    DETACH,
+    TAKE_UP,
+    RESIZE,
+    DELETION,
+    VALIDATION,
+    TIMEOUT,
+    CANCELLATION,
+    INTERRUPT,
+    CLOSE,
+    GRACEFUL_CLOSE,
+
+    // What happens to clients
+    SESSION_LOST,
+    FORCED_RELEASE,
+    QUOTA_REACHED,
+    USER_WITHDRAWN,
+    GRANT_AFTER_RESTORE
+}

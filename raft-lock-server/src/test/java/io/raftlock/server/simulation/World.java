@@ -1,0 +1,54 @@
+package io.raftlock.server.simulation;
+
+import io.raftlock.client.DetachedHold;
+import io.raftlock.protocol.LockName;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** What all parts of one run share. */
+final class World {
+    final Schedule schedule;
+    final Chance chance;
+    final Timeline timeline = new Timeline();
+    final History history = new History();
+    final Beliefs beliefs = new Beliefs(this);
+    final BatonThreads threads;
+    final List<LockName> locks;
+
+    /** Holds that were detached lately; any program may take them up. */
+    final List<DetachedHold> detached = new ArrayList<>();
+
+    final Map<Feature, Long> exercised = new EnumMap<>(Feature.class);
+
+    /** By how much latches were counted down for certain, and by how much at most. */
+    long countedAtLeast;
+
+    long countedAtMost;
+
+    int processes;
+    private long calls;
+
+    World(Schedule schedule) {
+        this.schedule = schedule;
+        chance = new Chance(schedule.seed());
+        threads = new BatonThreads(timeline, chance);
+        // These are also the names of the stripes of "lock".
+        locks =
+                IntStream.range(0, schedule.locks())
+                        .mapToObj(n -> new LockName("lock#" + n))
+                        .toList();
+    }
+
+    void count(Feature feature) {
+        exercised.merge(feature, 1L, Long::sum);
+    }
+
+    /** Returns metadata by which the model can tell the acquires of one call from all others. */
+    String nextCall() {
+        return Model.ONE_CALL + ++calls;
+    }
+}
