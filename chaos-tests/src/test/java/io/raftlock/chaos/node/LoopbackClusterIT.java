@@ -315,7 +315,7 @@ class LoopbackClusterIT {
                 EntryCodec.decode(ByteBuffer.wrap(recorded.entry()), Formats.NEWEST)
                         .commands()
                         .stream()
-                        .filter(Request.Acquire.class::isInstance)
+                        .filter(command -> command.request() instanceof Request.Acquire)
                         .toList();
         if (!acquires.isEmpty()) {
             String text = "term " + recorded.term() + " " + acquires;

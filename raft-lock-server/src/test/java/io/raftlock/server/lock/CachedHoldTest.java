@@ -97,10 +97,12 @@ class CachedHoldTest {
         log.applyEntry(
                 IntStream.range(0, count)
                         .mapToObj(at -> a.cache("x" + at))
+                        .map(Command::of)
                         .toArray(Command[]::new));
         log.applyEntry(
                 IntStream.range(0, count)
                         .mapToObj(at -> b.acquire("x" + at))
+                        .map(Command::of)
                         .toArray(Command[]::new));
         assertThat(log.machine().recalls(a.id(), 0)).hasSize(count - 1);
         assertThat(log.machine().recalls(a.id(), 1))

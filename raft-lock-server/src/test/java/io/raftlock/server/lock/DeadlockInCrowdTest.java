@@ -30,6 +30,7 @@ class DeadlockInCrowdTest {
         log.applyEntry(
                 IntStream.range(0, CROWD)
                         .mapToObj(owner -> crowd.acquireUntimed(owner, mode, names))
+                        .map(Command::of)
                         .toArray(Command[]::new));
     }
 
@@ -66,6 +67,7 @@ class DeadlockInCrowdTest {
         log.applyEntry(
                 IntStream.range(0, CROWD)
                         .mapToObj(owner -> others.acquireUntimed(owner, LockMode.MUTEX, "hot"))
+                        .map(Command::of)
                         .toArray(Command[]::new));
         lock(1, LockMode.READ, "rw");
         lock(2, LockMode.MUTEX, "m");

@@ -59,7 +59,7 @@ class InventoryTest {
 
     @Test
     void eachLockThatStaysIsListedOnceThoughThoseAtTheCursorGo() {
-        log.applyEntry(names.stream().map(a::acquire).toArray(Command[]::new));
+        log.applyEntry(names.stream().map(a::acquire).map(Command::of).toArray(Command[]::new));
         List<String> listed = new ArrayList<>();
         OptionalLong next = OptionalLong.of(0);
         for (int page = 1; next.isPresent() && page < 100; page++) {
@@ -77,7 +77,7 @@ class InventoryTest {
 
     @Test
     void aSearchForARarePrefixLooksAtABoundedNumber() {
-        log.applyEntry(names.stream().map(a::acquire).toArray(Command[]::new));
+        log.applyEntry(names.stream().map(a::acquire).map(Command::of).toArray(Command[]::new));
         List<LockName> visited = new ArrayList<>();
         assertThat(LockScan.read(0, this::visit).offer(name -> !visited.add(name), lock -> true))
                 .isPresent();
