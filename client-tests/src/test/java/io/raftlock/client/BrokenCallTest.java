@@ -47,9 +47,7 @@ class BrokenCallTest extends SimulatedClient {
     @Test
     void aCallForWhichNoSessionCanBeOpenedFailsAndTheNextHasOneOpened() throws Exception {
         // Connects, and opens none.
-        try (Caller caller = new Caller(loop)) {
-            assertThat(caller.call(() -> client.describe("k"))).isEmpty();
-        }
+        assertThat(thread.call(() -> client.describe("k"))).isEmpty();
         breakAtNext(Request.OpenSession.class);
         CompletableFuture<LockGrant> broken = lock.acquireAsync();
         loop.settle();
@@ -98,11 +96,9 @@ class BrokenCallTest extends SimulatedClient {
     void aQuestionThatCannotBeSentFails() throws Exception {
         openSession();
         breakAtNext(Request.Describe.class);
-        try (Caller caller = new Caller(loop)) {
-            FutureTask<?> broken = caller.start(() -> client.describe("k"));
-            assertThatThrownBy(() -> caller.finishNow(broken))
-                    .hasCauseInstanceOf(IllegalStateException.class)
-                    .hasRootCauseInstanceOf(OutOfMemoryError.class);
-        }
+        FutureTask<?> broken = thread.start(() -> client.describe("k"));
+        assertThatThrownBy(() -> thread.finishNow(broken))
+                .hasCauseInstanceOf(IllegalStateException.class)
+                .hasRootCauseInstanceOf(OutOfMemoryError.class);
     }
 }

@@ -18,7 +18,6 @@ abstract class CachingClient extends SimulatedClient {
     static final AcquireOptions UNCACHED = AcquireOptions.defaults().cacheFor(Duration.ZERO);
 
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    final Caller thread = new Caller(loop);
 
     @BeforeEach
     void buildCachingClient() {
@@ -27,13 +26,12 @@ abstract class CachingClient extends SimulatedClient {
     }
 
     @AfterEach
-    void nothingIsLeft() throws InterruptedException {
+    void nothingIsLeft() {
         var gauges =
                 List.of(
                         registry.get("raftlock.client.cached").gauge(),
                         registry.get("raftlock.client.held").gauge());
         close(client);
-        thread.close();
         assertThat(gauges).allSatisfy(gauge -> assertThat(gauge.value()).isZero());
     }
 

@@ -47,16 +47,14 @@ class CancelAgainstGrantTest extends SimulatedClient {
     void inEveryOrderAThreadOwnsTheLockOrIsNeitherHolderNorWaiter(String order) throws Exception {
         openSession();
         server.strangerLocks("k");
-        try (Caller thread = new Caller(loop)) {
-            long deadline = loop.nanoTime() + TIMEOUT.toNanos();
-            FutureTask<Boolean> tried =
-                    thread.start(() -> lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-            play(order, deadline, () -> thread.finishNow(tried));
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isEqualTo(tried.get());
-            assertOwnsOrIsGone(order, tried.get());
-            if (tried.get()) {
-                thread.run(lock::unlock);
-            }
+        long deadline = loop.nanoTime() + TIMEOUT.toNanos();
+        FutureTask<Boolean> tried =
+                thread.start(() -> lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        play(order, deadline, () -> thread.finishNow(tried));
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isEqualTo(tried.get());
+        assertOwnsOrIsGone(order, tried.get());
+        if (tried.get()) {
+            thread.run(lock::unlock);
         }
         assertFree(order);
     }
@@ -133,25 +131,21 @@ class CancelAgainstGrantTest extends SimulatedClient {
     }
 
     @Test
-    void aThreadThatTriesAgainWhileItsLastTryIsTakenBackIsNotRefused() {
+    void aThreadThatTriesAgainWhileItsLastTryIsTakenBackIsNotRefused() throws Exception {
         openSession();
         server.strangerLocks("k");
         cluster.requestWaits = Request.CancelAcquire.class::isInstance;
-        try (Caller thread = new Caller(loop)) {
-            FutureTask<Boolean> first = thread.start(() -> lock.tryLock(5, TimeUnit.MILLISECONDS));
-            loop.advance(Duration.ofMillis(5));
-            assertThat(thread.finishNow(first)).isFalse();
-            FutureTask<Boolean> second = thread.start(() -> lock.tryLock(1, TimeUnit.DAYS));
-            loop.advance(Duration.ofMillis(300));
-            assertThat(server.waiters("k")).as("the first, not taken back yet").isEqualTo(1);
-            cluster.letRequestsGo();
-            loop.advance(TTL);
-            server.strangerUnlocks("k");
-            assertThat(thread.finish(second)).isTrue();
-            thread.run(lock::unlock);
-        } catch (Exception failed) {
-            throw new AssertionError(failed);
-        }
+        FutureTask<Boolean> first = thread.start(() -> lock.tryLock(5, TimeUnit.MILLISECONDS));
+        loop.advance(Duration.ofMillis(5));
+        assertThat(thread.finishNow(first)).isFalse();
+        FutureTask<Boolean> second = thread.start(() -> lock.tryLock(1, TimeUnit.DAYS));
+        loop.advance(Duration.ofMillis(300));
+        assertThat(server.waiters("k")).as("the first, not taken back yet").isEqualTo(1);
+        cluster.letRequestsGo();
+        loop.advance(TTL);
+        server.strangerUnlocks("k");
+        assertThat(thread.finish(second)).isTrue();
+        thread.run(lock::unlock);
         assertFree("after both");
     }
 
@@ -223,18 +217,16 @@ class CancelAgainstGrantTest extends SimulatedClient {
     void aThreadWhoseCancelIsPutOffForLongGetsTheLockAfterwards() throws Exception {
         openSession();
         server.strangerLocks("k");
-        try (Caller thread = new Caller(loop)) {
-            tryWhileCancelsArePutOff(thread);
-            FutureTask<?> waits = thread.start(Executors.callable(lock::lock));
-            loop.advance(Duration.ofMinutes(1));
-            assertThat(waits.isDone()).isFalse();
-            cluster.answersInstead = request -> null;
-            server.strangerUnlocks("k");
-            loop.advance(Duration.ofSeconds(2));
-            thread.finishNow(waits);
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
-            thread.run(lock::unlock);
-        }
+        tryWhileCancelsArePutOff(thread);
+        FutureTask<?> waits = thread.start(Executors.callable(lock::lock));
+        loop.advance(Duration.ofMinutes(1));
+        assertThat(waits.isDone()).isFalse();
+        cluster.answersInstead = request -> null;
+        server.strangerUnlocks("k");
+        loop.advance(Duration.ofSeconds(2));
+        thread.finishNow(waits);
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
+        thread.run(lock::unlock);
         assertFree("after the cancel was applied at last");
     }
 
@@ -242,32 +234,30 @@ class CancelAgainstGrantTest extends SimulatedClient {
     void aLateAnswerUnderTheFirstNumberIsNotTakenForThatOfTheSecond() throws Exception {
         openSession();
         server.strangerLocks("k");
-        try (Caller thread = new Caller(loop)) {
-            tryWhileCancelsArePutOff(thread);
-            cluster.responseWaits = (response, push) -> isAlreadyHeld(response);
-            FutureTask<?> waits = thread.start(Executors.callable(lock::lock));
+        tryWhileCancelsArePutOff(thread);
+        cluster.responseWaits = (response, push) -> isAlreadyHeld(response);
+        FutureTask<?> waits = thread.start(Executors.callable(lock::lock));
+        loop.advance(Duration.ofSeconds(1));
+        int connects = cluster.connects.size();
+        assertThat(cluster.waitingResponses()).isEqualTo(1);
+        // Asked again after three seconds, the cluster says it a second time.
+        cluster.responseWaits = (response, push) -> response instanceof Response.Queued;
+        cluster.answersInstead = request -> null;
+        for (int second = 0; second < 4; second++) {
+            // Else the connection would seem dead, and the first answer would die with it.
+            client.lock("other").acquireAsync().thenCompose(LockGrant::releaseAsync);
             loop.advance(Duration.ofSeconds(1));
-            int connects = cluster.connects.size();
-            assertThat(cluster.waitingResponses()).isEqualTo(1);
-            // Asked again after three seconds, the cluster says it a second time.
-            cluster.responseWaits = (response, push) -> response instanceof Response.Queued;
-            cluster.answersInstead = request -> null;
-            for (int second = 0; second < 4; second++) {
-                // Else the connection would seem dead, and the first answer would die with it.
-                client.lock("other").acquireAsync().thenCompose(LockGrant::releaseAsync);
-                loop.advance(Duration.ofSeconds(1));
-            }
-            assertThat(cluster.connects).hasSize(connects);
-            assertThat(server.waiters("k")).isEqualTo(1);
-            cluster.letResponsesGo();
-            loop.advance(Duration.ofSeconds(1));
-            assertThat(server.waiters("k")).isEqualTo(1);
-            server.strangerUnlocks("k");
-            loop.advance(ROUND_TRIP);
-            thread.finishNow(waits);
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
-            thread.run(lock::unlock);
         }
+        assertThat(cluster.connects).hasSize(connects);
+        assertThat(server.waiters("k")).isEqualTo(1);
+        cluster.letResponsesGo();
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(server.waiters("k")).isEqualTo(1);
+        server.strangerUnlocks("k");
+        loop.advance(ROUND_TRIP);
+        thread.finishNow(waits);
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
+        thread.run(lock::unlock);
         assertFree("after the late answer");
     }
 

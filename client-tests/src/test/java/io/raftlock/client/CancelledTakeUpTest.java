@@ -17,7 +17,6 @@ import java.util.concurrent.FutureTask;
 
 /** Take-ups that took effect though their callers got no grant: only a cancel undoes them. */
 class CancelledTakeUpTest extends SimulatedClient {
-    private final Caller thread = new Caller(loop);
     private final Caller closer = new Caller(loop);
     private DetachedHold detached;
     private FutureTask<Optional<LockGrant>> takeUp;
@@ -34,7 +33,6 @@ class CancelledTakeUpTest extends SimulatedClient {
 
     @AfterEach
     void stop() throws InterruptedException {
-        thread.close();
         closer.close();
     }
 

@@ -79,11 +79,9 @@ class DescribeTest extends ThreadedClient {
     void whatTheClusterRefusesIsSaid() throws Exception {
         onLoop(
                 () ->
-                        cluster.answersInstead =
-                                request ->
-                                        request instanceof Request.Describe
-                                                ? ScriptedCluster.refused(ErrorCode.MALFORMED)
-                                                : null);
+                        cluster.answers(
+                                Request.Describe.class,
+                                ScriptedCluster.refused(ErrorCode.MALFORMED)));
         assertThatThrownBy(() -> client.describe("k"))
                 .isInstanceOf(LockRefusedException.class)
                 .hasMessageContaining("says the script");

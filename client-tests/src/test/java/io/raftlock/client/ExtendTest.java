@@ -9,7 +9,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -24,17 +23,9 @@ class ExtendTest extends SimulatedClient {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofSeconds(8);
 
-    private Caller caller;
-
-    @BeforeEach
-    void start() {
-        caller = new Caller(loop);
-    }
-
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         close(client);
-        caller.close();
     }
 
     private LockGrant grantFor(Duration longest) {
@@ -46,7 +37,7 @@ class ExtendTest extends SimulatedClient {
     }
 
     private FutureTask<Void> extend(LockGrant grant, Duration time) throws InterruptedException {
-        return caller.start(
+        return thread.start(
                 () -> {
                     grant.extend(time);
                     return null;
@@ -57,7 +48,7 @@ class ExtendTest extends SimulatedClient {
     void anExtendedHoldOutlivesItsFirstEndAndNotTheNextOne() throws Exception {
         LockGrant grant = grantFor(SHORT);
         loop.advance(Duration.ofSeconds(1));
-        caller.finish(extend(grant, LONG));
+        thread.finish(extend(grant, LONG));
         assertThat(grant.remaining()).isBetween(LONG.minusMillis(90), LONG);
         loop.advance(LONG.minusMillis(200));
         assertThat(grant.isHeld()).isTrue();
@@ -74,9 +65,9 @@ class ExtendTest extends SimulatedClient {
     @Test
     void anEndCanBeBroughtForwardOrGivenToAHoldWithoutOne() throws Exception {
         LockGrant grant = grant();
-        caller.finish(extend(grant, LONG));
+        thread.finish(extend(grant, LONG));
         assertThat(grant.remaining()).isLessThan(LONG);
-        caller.finish(extend(grant, SHORT));
+        thread.finish(extend(grant, SHORT));
         loop.advance(SHORT);
         assertThat(grant.isHeld()).isFalse();
         loop.advance(TICK.plus(ROUND_TRIP));
@@ -91,7 +82,7 @@ class ExtendTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(1));
         cluster.responseArrives = (response, push) -> true;
         cluster.cutConnections();
-        caller.finish(extending);
+        thread.finish(extending);
         assertThat(grant.remaining())
                 .as("counted from the first request")
                 .isLessThan(LONG.minusSeconds(1));
@@ -133,7 +124,7 @@ class ExtendTest extends SimulatedClient {
         assertThat(cluster.count(Request.ExtendHold.class)).isZero();
         LockGrant released = grantFor(SHORT);
         released.releaseAsync();
-        assertThatThrownBy(() -> caller.finish(extend(released, LONG)))
+        assertThatThrownBy(() -> thread.finish(extend(released, LONG)))
                 .cause()
                 .isExactlyInstanceOf(IllegalMonitorStateException.class)
                 .hasMessageContaining("released");
@@ -162,7 +153,7 @@ class ExtendTest extends SimulatedClient {
     }
 
     private void assertLost(FutureTask<Void> extending, LossReason reason) {
-        assertThatThrownBy(() -> caller.finishNow(extending))
+        assertThatThrownBy(() -> thread.finishNow(extending))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -173,11 +164,9 @@ class ExtendTest extends SimulatedClient {
     @Test
     void anOldNodeRefusesAndTheHoldStaysAsItWas() throws Exception {
         LockGrant grant = grant();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.ExtendHold
-                                ? new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "too old")
-                                : null;
+        cluster.answers(
+                Request.ExtendHold.class,
+                new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "too old"));
         assertIncompatible(extend(grant, SHORT));
         cluster.answersInstead = request -> null;
         cluster.version = 1;
@@ -204,7 +193,7 @@ class ExtendTest extends SimulatedClient {
 
     private void assertIncompatible(FutureTask<Void> extending) {
         loop.advance(ROUND_TRIP);
-        assertThatThrownBy(() -> caller.finishNow(extending))
+        assertThatThrownBy(() -> thread.finishNow(extending))
                 .cause()
                 .isInstanceOfSatisfying(
                         LockRefusedException.class,
@@ -213,19 +202,19 @@ class ExtendTest extends SimulatedClient {
 
     @Test
     void aThreadExtendsItsHold() throws Exception {
-        caller.run(lock::lock);
-        assertThat(caller.call(lock::remaining)).isBetween(LONG, TTL);
-        caller.run(() -> lock.extend(SHORT));
-        assertThat(caller.call(lock::remaining)).isLessThan(SHORT);
+        thread.run(lock::lock);
+        assertThat(thread.call(lock::remaining)).isBetween(LONG, TTL);
+        thread.run(() -> lock.extend(SHORT));
+        assertThat(thread.call(lock::remaining)).isLessThan(SHORT);
         loop.advance(SHORT);
-        assertThat(caller.call(lock::remaining)).isZero();
-        assertThatThrownBy(() -> caller.run(() -> lock.extend(SHORT)))
+        assertThat(thread.call(lock::remaining)).isZero();
+        assertThatThrownBy(() -> thread.run(() -> lock.extend(SHORT)))
                 .cause()
                 .isInstanceOf(LockLostException.class);
-        assertThatThrownBy(() -> caller.run(lock::unlock))
+        assertThatThrownBy(() -> thread.run(lock::unlock))
                 .cause()
                 .isInstanceOf(LockLostException.class);
-        assertThatThrownBy(() -> caller.run(() -> lock.extend(SHORT)))
+        assertThatThrownBy(() -> thread.run(() -> lock.extend(SHORT)))
                 .cause()
                 .isExactlyInstanceOf(IllegalMonitorStateException.class);
     }

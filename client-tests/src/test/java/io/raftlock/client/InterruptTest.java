@@ -66,7 +66,7 @@ class InterruptTest extends SimulatedClient {
     /** How the call came back, and whether the flag was set then. */
     private record End(boolean owned, boolean flag) {}
 
-    private Caller thread;
+    private Caller caller;
     private String why;
 
     static Stream<Arguments> callers() {
@@ -76,7 +76,7 @@ class InterruptTest extends SimulatedClient {
 
     @AfterEach
     void endThread() throws InterruptedException {
-        thread.close();
+        caller.close();
     }
 
     @ParameterizedTest
@@ -85,14 +85,14 @@ class InterruptTest extends SimulatedClient {
             throws Exception {
         long seed = 7 + form.ordinal();
         Random random = new Random(seed);
-        thread = new Caller(loop, factory);
+        caller = new Caller(loop, factory);
         openSession();
         for (int at = 0; at < ROUNDS; at++) {
             Round round = Round.draw(form, random);
             why = "seed %d, round %d: %s".formatted(seed, at, round);
             assertRight(round, play(round));
             loop.advance(ROUND_TRIP);
-            assertThat(thread.call(lock::holdCount)).as(why).isZero();
+            assertThat(caller.call(lock::holdCount)).as(why).isZero();
             assertFree(why);
         }
         assertNothingIsKeptForTheCalls();
@@ -103,38 +103,38 @@ class InterruptTest extends SimulatedClient {
             server.strangerLocks("k");
         }
         if (round.form == Form.UNLOCK) {
-            thread.run(lock::lock);
+            caller.run(lock::lock);
         }
         FutureTask<End> call =
-                thread.start(() -> make(round.form, round.moment == Moment.BEFORE_THE_CALL));
+                caller.start(() -> make(round.form, round.moment == Moment.BEFORE_THE_CALL));
         hit(round);
-        thread.settle();
+        caller.settle();
         if (round.twice && !call.isDone()) {
-            thread.interrupt();
-            thread.settle();
+            caller.interrupt();
+            caller.settle();
         }
         if (round.contended && round.moment.compareTo(Moment.AFTER_IT_IS_APPLIED) < 0) {
             server.strangerUnlocks("k");
         }
-        return thread.finish(call);
+        return caller.finish(call);
     }
 
     private void hit(Round round) {
         switch (round.moment) {
             case BEFORE_THE_CALL -> {}
-            case BEFORE_IT_IS_SENT -> thread.interrupt();
+            case BEFORE_IT_IS_SENT -> caller.interrupt();
             case IN_FLIGHT -> {
                 loop.settle();
-                thread.interrupt();
+                caller.interrupt();
             }
             case AFTER_IT_IS_APPLIED -> {
                 apply(round);
-                thread.interrupt();
+                caller.interrupt();
             }
             case JUST_BEFORE_THE_ANSWER -> {
                 apply(round);
                 loop.advance(ONE_WAY.minusNanos(1));
-                thread.interrupt();
+                caller.interrupt();
             }
             case WITH_THE_ANSWER -> withTheAnswer(round);
         }
@@ -144,11 +144,11 @@ class InterruptTest extends SimulatedClient {
     private void withTheAnswer(Round round) {
         apply(round);
         if (round.interruptFirst) {
-            thread.interrupt();
+            caller.interrupt();
             loop.advance(ONE_WAY);
         } else {
             loop.advance(ONE_WAY);
-            thread.interrupt();
+            caller.interrupt();
         }
     }
 

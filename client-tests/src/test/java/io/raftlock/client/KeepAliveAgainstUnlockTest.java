@@ -88,18 +88,16 @@ class KeepAliveAgainstUnlockTest extends SimulatedClient {
 
     @Test
     void anInnerUnlockKeepsTheHoldTheLastOneEndsItAndTheNextIsKeptAgain() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            for (int time = 0; time < 3; time++) {
-                thread.run(lock::lock);
-                thread.run(lock::lock);
-                thread.run(lock::unlock);
-                loop.advance(TTL.multipliedBy(3));
-                assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
-                assertThat(server.isHeldBy(session(), "k")).isTrue();
-                thread.run(lock::unlock);
-                assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-                assertThat(server.isHeld("k")).isFalse();
-            }
+        for (int time = 0; time < 3; time++) {
+            thread.run(lock::lock);
+            thread.run(lock::lock);
+            thread.run(lock::unlock);
+            loop.advance(TTL.multipliedBy(3));
+            assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
+            assertThat(server.isHeldBy(session(), "k")).isTrue();
+            thread.run(lock::unlock);
+            assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
+            assertThat(server.isHeld("k")).isFalse();
         }
     }
 

@@ -37,16 +37,14 @@ class KindsTest extends SimulatedClient {
     @Test
     void aSetIsOneLockWithSeveralNames() throws Exception {
         DistributedLock set = client.lockSet("b", "a", "b");
-        try (Caller caller = new Caller(loop)) {
-            caller.run(set::lock);
-            assertThat(caller.call(() -> client.lockSet("a", "b").holdCount())).isEqualTo(1);
-            assertThat(caller.call(() -> client.lock("b").tryAcquire(Duration.ZERO))).isEmpty();
-            caller.run(set::unlock);
-            LockGrant grant = caller.call(() -> set.acquire());
-            assertThat(grant.lockName()).isEqualTo(set.name()).isEqualTo("a, b");
-            assertThat(grant.lockNames()).isEqualTo(set.names()).containsExactly("a", "b");
-            caller.run(grant::release);
-        }
+        thread.run(set::lock);
+        assertThat(thread.call(() -> client.lockSet("a", "b").holdCount())).isEqualTo(1);
+        assertThat(thread.call(() -> client.lock("b").tryAcquire(Duration.ZERO))).isEmpty();
+        thread.run(set::unlock);
+        LockGrant grant = thread.call(() -> set.acquire());
+        assertThat(grant.lockName()).isEqualTo(set.name()).isEqualTo("a, b");
+        assertThat(grant.lockNames()).isEqualTo(set.names()).containsExactly("a", "b");
+        thread.run(grant::release);
         assertThat(server.isHeld("a")).isFalse();
         assertThat(server.isHeld("b")).isFalse();
         assertThatIllegalArgumentException().isThrownBy(client::lockSet);
@@ -54,11 +52,9 @@ class KindsTest extends SimulatedClient {
 
     @Test
     void aWaitWithoutATimeLimitSaysSo() throws Exception {
-        try (Caller caller = new Caller(loop)) {
-            caller.run(lock::lock);
-            caller.run(lock::unlock);
-            assertThat(caller.call(() -> lock.tryLock(HOUR, AcquireOptions.defaults()))).isTrue();
-        }
+        thread.run(lock::lock);
+        thread.run(lock::unlock);
+        assertThat(thread.call(() -> lock.tryLock(HOUR, AcquireOptions.defaults()))).isTrue();
         assertThat(cluster.received(Request.Acquire.class))
                 .extracting(acquire -> acquire.lock().terms().isUntimed())
                 .endsWith(true, false);
@@ -66,18 +62,13 @@ class KindsTest extends SimulatedClient {
 
     @Test
     void aDeadlockIsRefusedWithWhatTheClusterSaysOfIt() throws Exception {
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.DEADLOCK, "b is held by c")
-                                : null;
-        try (Caller caller = new Caller(loop)) {
-            assertThatThrownBy(() -> caller.run(lock::lock))
-                    .hasCauseInstanceOf(LockRefusedException.class)
-                    .hasMessageContaining("b is held by c")
-                    .extracting(thrown -> ((LockRefusedException) thrown.getCause()).code())
-                    .isEqualTo(RefusalCode.DEADLOCK);
-        }
+        cluster.answers(
+                Request.Acquire.class, new Response.Refused(ErrorCode.DEADLOCK, "b is held by c"));
+        assertThatThrownBy(() -> thread.run(lock::lock))
+                .hasCauseInstanceOf(LockRefusedException.class)
+                .hasMessageContaining("b is held by c")
+                .extracting(thrown -> ((LockRefusedException) thrown.getCause()).code())
+                .isEqualTo(RefusalCode.DEADLOCK);
     }
 
     @Test
@@ -104,23 +95,21 @@ class KindsTest extends SimulatedClient {
     void aDetachedHoldIsTakenUpOnceByWhoeverHasItsText() throws Exception {
         LockGrant checkOut = granted(lock, AcquireOptions.defaults());
         assertThatIllegalArgumentException().isThrownBy(() -> checkOut.detach(Duration.ZERO));
-        try (Caller caller = new Caller(loop)) {
-            DetachedHold detached = caller.call(() -> checkOut.detach(HOUR));
-            assertThat(checkOut.isHeld()).isFalse();
-            assertThat(server.isHeld("k")).isTrue();
-            String text = detached.toText();
-            assertThat(detached.toString()).doesNotContain(text.split(":")[1]);
-            RaftLockClient other = newClient(2);
-            DetachedHold same = DetachedHold.parse(text);
-            assertThat(same).isEqualTo(detached).hasSameHashCodeAs(detached);
-            LockGrant checkIn = caller.call(() -> other.takeUp(same)).orElseThrow();
-            assertThat(checkIn.token()).isGreaterThan(checkOut.token());
-            assertThat(caller.call(() -> other.takeUp(same))).isEmpty();
-            caller.run(checkIn::release);
-            assertThat(server.isHeld("k")).isFalse();
-            assertThatThrownBy(() -> caller.run(() -> checkOut.detach(HOUR)))
-                    .hasCauseInstanceOf(IllegalMonitorStateException.class);
-        }
+        DetachedHold detached = thread.call(() -> checkOut.detach(HOUR));
+        assertThat(checkOut.isHeld()).isFalse();
+        assertThat(server.isHeld("k")).isTrue();
+        String text = detached.toText();
+        assertThat(detached.toString()).doesNotContain(text.split(":")[1]);
+        RaftLockClient other = newClient(2);
+        DetachedHold same = DetachedHold.parse(text);
+        assertThat(same).isEqualTo(detached).hasSameHashCodeAs(detached);
+        LockGrant checkIn = thread.call(() -> other.takeUp(same)).orElseThrow();
+        assertThat(checkIn.token()).isGreaterThan(checkOut.token());
+        assertThat(thread.call(() -> other.takeUp(same))).isEmpty();
+        thread.run(checkIn::release);
+        assertThat(server.isHeld("k")).isFalse();
+        assertThatThrownBy(() -> thread.run(() -> checkOut.detach(HOUR)))
+                .hasCauseInstanceOf(IllegalMonitorStateException.class);
         assertThatIllegalArgumentException().isThrownBy(() -> DetachedHold.parse("1:2:k"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DetachedHold.parse("x:0123456789abcdef:k"));
@@ -129,15 +118,11 @@ class KindsTest extends SimulatedClient {
     @Test
     void whatTheClusterDoesNotDetachIsReleased() throws Exception {
         LockGrant grant = granted(lock, AcquireOptions.defaults());
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.DetachHold
-                                ? new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "too old")
-                                : null;
-        try (Caller caller = new Caller(loop)) {
-            assertThatThrownBy(() -> caller.run(() -> grant.detach(HOUR)))
-                    .hasCauseInstanceOf(LockRefusedException.class);
-        }
+        cluster.answers(
+                Request.DetachHold.class,
+                new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "too old"));
+        assertThatThrownBy(() -> thread.run(() -> grant.detach(HOUR)))
+                .hasCauseInstanceOf(LockRefusedException.class);
         loop.advance(MOMENT);
         assertThat(server.isHeld("k")).isFalse();
     }
@@ -170,18 +155,16 @@ class KindsTest extends SimulatedClient {
     @Test
     void aLatchOpensForAllWhenItIsCountedDown() throws Exception {
         DistributedLatch latch = client.latch("ready", 2);
-        try (Caller caller = new Caller(loop)) {
-            assertThat(caller.call(() -> latch.await(MOMENT))).isFalse();
-            assertThat(caller.call(() -> latch.countDown())).isEqualTo(1);
-            assertThat(caller.call(latch::remaining)).isEqualTo(1);
-            assertThat(caller.call(() -> latch.countDown(5))).isZero();
-            caller.call(
-                    () -> {
-                        latch.await();
-                        return true;
-                    });
-            assertThat(caller.call(() -> newClient(2).latch("ready", 2).await(MOMENT))).isTrue();
-        }
+        assertThat(thread.call(() -> latch.await(MOMENT))).isFalse();
+        assertThat(thread.call(() -> latch.countDown())).isEqualTo(1);
+        assertThat(thread.call(latch::remaining)).isEqualTo(1);
+        assertThat(thread.call(() -> latch.countDown(5))).isZero();
+        thread.call(
+                () -> {
+                    latch.await();
+                    return true;
+                });
+        assertThat(thread.call(() -> newClient(2).latch("ready", 2).await(MOMENT))).isTrue();
         assertThatIllegalArgumentException().isThrownBy(() -> latch.countDown(0));
         assertThatIllegalArgumentException().isThrownBy(() -> client.latch("ready", 0));
     }
@@ -189,9 +172,8 @@ class KindsTest extends SimulatedClient {
     @Test
     void whoWaitsForALatchGoesOnWhenTheSessionIsLost() throws Exception {
         DistributedLatch latch = client.latch("ready", 1);
-        try (Caller caller = new Caller(loop);
-                Caller other = new Caller(loop)) {
-            FutureTask<Boolean> timed = caller.start(() -> latch.await(HOUR));
+        try (Caller other = new Caller(loop)) {
+            FutureTask<Boolean> timed = thread.start(() -> latch.await(HOUR));
             FutureTask<Boolean> untimed =
                     other.start(
                             () -> {
@@ -202,7 +184,7 @@ class KindsTest extends SimulatedClient {
             server.expire(client.sessionId().orElseThrow());
             for (int i = 0; i < 3; i++) {
                 loop.advance(MOMENT);
-                caller.settle();
+                thread.settle();
                 other.settle();
             }
             assertThat(timed).isNotDone();
@@ -210,7 +192,7 @@ class KindsTest extends SimulatedClient {
             try (Caller counting = new Caller(loop)) {
                 assertThat(counting.call(() -> latch.countDown())).isZero();
             }
-            assertThat(caller.finish(timed)).isTrue();
+            assertThat(thread.finish(timed)).isTrue();
             assertThat(other.finish(untimed)).isTrue();
         }
     }
@@ -218,42 +200,36 @@ class KindsTest extends SimulatedClient {
     @Test
     void aTimedWaitForALatchEndsInTimeWhateverBecomesOfTheSession() throws Exception {
         DistributedLatch latch = client.latch("ready", 1);
-        try (Caller caller = new Caller(loop)) {
-            FutureTask<Boolean> waiting = caller.start(() -> latch.await(HOUR));
-            loop.advance(HOUR.dividedBy(2));
-            server.expire(client.sessionId().orElseThrow());
-            loop.advance(MOMENT);
-            caller.settle();
-            loop.advance(HOUR.dividedBy(2));
-            assertThat(caller.finish(waiting)).isFalse();
-            assertThat(loop.nanoTime()).isLessThan(HOUR.plusMinutes(1).toNanos());
-        }
+        FutureTask<Boolean> waiting = thread.start(() -> latch.await(HOUR));
+        loop.advance(HOUR.dividedBy(2));
+        server.expire(client.sessionId().orElseThrow());
+        loop.advance(MOMENT);
+        thread.settle();
+        loop.advance(HOUR.dividedBy(2));
+        assertThat(thread.finish(waiting)).isFalse();
+        assertThat(loop.nanoTime()).isLessThan(HOUR.plusMinutes(1).toNanos());
     }
 
     @Test
     void aSemaphoreIsResizedForAll() throws Exception {
         DistributedSemaphore one = client.semaphore("s", 1);
-        try (Caller caller = new Caller(loop)) {
-            LockGrant first = caller.call(() -> one.acquire());
-            assertThat(caller.call(() -> one.tryAcquire(Duration.ZERO))).isEmpty();
-            caller.run(() -> one.resize(2));
-            assertThat(caller.call(() -> one.tryAcquire(Duration.ZERO))).isPresent();
-            caller.run(first::release);
-        }
+        LockGrant first = thread.call(() -> one.acquire());
+        assertThat(thread.call(() -> one.tryAcquire(Duration.ZERO))).isEmpty();
+        thread.run(() -> one.resize(2));
+        assertThat(thread.call(() -> one.tryAcquire(Duration.ZERO))).isPresent();
+        thread.run(first::release);
         assertThatIllegalArgumentException().isThrownBy(() -> one.resize(0));
     }
 
     @Test
     void aCommandThatNobodyAnswersEndsInTimeWithWhatIsKnown() throws Exception {
         DistributedLatch latch = client.latch("ready", 2);
-        try (Caller caller = new Caller(loop)) {
-            cluster.requestArrives = request -> !(request instanceof Request.CountDown);
-            FutureTask<Integer> counting = caller.start(() -> latch.countDown());
-            loop.advance(Duration.ofSeconds(5));
-            assertThatThrownBy(() -> caller.finishNow(counting))
-                    .hasCauseInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("ready");
-        }
+        cluster.requestArrives = request -> !(request instanceof Request.CountDown);
+        FutureTask<Integer> counting = thread.start(() -> latch.countDown());
+        loop.advance(Duration.ofSeconds(5));
+        assertThatThrownBy(() -> thread.finishNow(counting))
+                .hasCauseInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("ready");
     }
 
     @Test
@@ -263,21 +239,19 @@ class KindsTest extends SimulatedClient {
         LockGrant grant = granted(lock, options);
         var unused = newClient(2).lock("k").acquireAsync();
         loop.advance(MOMENT);
-        try (Caller caller = new Caller(loop)) {
-            LockDetails details = caller.call(() -> client.details("k")).orElseThrow();
-            assertThat(details.name()).isEqualTo("k");
-            assertThat(details.permits()).isEqualTo(1);
-            LockUser holder = details.holders().get(0);
-            assertThat(holder.token()).contains(grant.token());
-            assertThat(holder.session()).isEqualTo(client.sessionId());
-            assertThat(holder.metadata()).isEqualTo("nightly");
-            assertThat(holder.heldFor()).isPresent();
-            assertThat(holder.left().orElseThrow()).isLessThan(Duration.ofMinutes(1));
-            assertThat(details.waiters())
-                    .extracting(LockUser::token, LockUser::heldFor, LockUser::left)
-                    .containsExactly(tuple(Optional.empty(), Optional.empty(), Optional.empty()));
-            assertThat(caller.call(() -> client.details("free"))).isEmpty();
-            assertThat(List.of(details.holderCount(), details.waiterCount())).containsOnly(1);
-        }
+        LockDetails details = thread.call(() -> client.details("k")).orElseThrow();
+        assertThat(details.name()).isEqualTo("k");
+        assertThat(details.permits()).isEqualTo(1);
+        LockUser holder = details.holders().get(0);
+        assertThat(holder.token()).contains(grant.token());
+        assertThat(holder.session()).isEqualTo(client.sessionId());
+        assertThat(holder.metadata()).isEqualTo("nightly");
+        assertThat(holder.heldFor()).isPresent();
+        assertThat(holder.left().orElseThrow()).isLessThan(Duration.ofMinutes(1));
+        assertThat(details.waiters())
+                .extracting(LockUser::token, LockUser::heldFor, LockUser::left)
+                .containsExactly(tuple(Optional.empty(), Optional.empty(), Optional.empty()));
+        assertThat(thread.call(() -> client.details("free"))).isEmpty();
+        assertThat(List.of(details.holderCount(), details.waiterCount())).containsOnly(1);
     }
 }

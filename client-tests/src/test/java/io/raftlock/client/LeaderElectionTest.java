@@ -214,11 +214,8 @@ class LeaderElectionTest extends SimulatedClient {
 
     @Test
     void aCandidateThatIsRefusedTriesAgain() {
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.QUEUE_FULL, "for the test")
-                                : null;
+        cluster.answers(
+                Request.Acquire.class, new Response.Refused(ErrorCode.QUEUE_FULL, "for the test"));
         SimulatedCandidate first = candidate();
         run(Duration.ofSeconds(5));
         assertThat(cluster.count(Request.Acquire.class)).isBetween(4L, 7L);

@@ -30,13 +30,11 @@ class LifetimeTest extends SimulatedClient {
         cluster.version = 2;
         DistributedLatch latch = client.latch("l", 2);
         DistributedSemaphore semaphore = client.semaphore("s", 1);
-        try (Caller thread = new Caller(loop)) {
-            assertTooOld(thread, () -> latch.countDown(1, HOUR), "set a lifetime for \"l\"");
-            assertTooOld(thread, latch::delete, "delete the latch \"l\"");
-            assertTooOld(thread, () -> semaphore.resize(2, HOUR), "set a lifetime for \"s\"");
-            assertTooOld(thread, semaphore::resetPermits, "reset the semaphore \"s\"");
-            assertThat(thread.call(latch::remaining)).isEqualTo(2);
-        }
+        assertTooOld(thread, () -> latch.countDown(1, HOUR), "set a lifetime for \"l\"");
+        assertTooOld(thread, latch::delete, "delete the latch \"l\"");
+        assertTooOld(thread, () -> semaphore.resize(2, HOUR), "set a lifetime for \"s\"");
+        assertTooOld(thread, semaphore::resetPermits, "reset the semaphore \"s\"");
+        assertThat(thread.call(latch::remaining)).isEqualTo(2);
     }
 
     private static void assertTooOld(Caller thread, Runnable call, String action) {

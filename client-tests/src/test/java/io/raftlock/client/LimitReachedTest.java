@@ -17,12 +17,8 @@ import java.util.concurrent.CompletableFuture;
 class LimitReachedTest extends SimulatedClient {
     private static final String SENTENCE = "billing has reached its limit of 3";
 
-    private void refuse(Class<?> kind) {
-        cluster.answersInstead =
-                request ->
-                        kind.isInstance(request)
-                                ? new Response.Refused(ErrorCode.LIMIT_REACHED, SENTENCE)
-                                : null;
+    private void refuse(Class<? extends Request> kind) {
+        cluster.answers(kind, new Response.Refused(ErrorCode.LIMIT_REACHED, SENTENCE));
     }
 
     private static void assertLimit(Throwable thrown) {
@@ -40,16 +36,15 @@ class LimitReachedTest extends SimulatedClient {
     }
 
     private void assertCommandRefused() throws InterruptedException {
-        try (Caller thread = new Caller(loop)) {
-            assertThatThrownBy(() -> thread.run(client.latch("l", 1)::countDown))
-                    .cause()
-                    .satisfies(LimitReachedTest::assertLimit);
-        }
+        assertThatThrownBy(() -> thread.run(client.latch("l", 1)::countDown))
+                .cause()
+                .satisfies(LimitReachedTest::assertLimit);
     }
 
     @ParameterizedTest
     @ValueSource(classes = {Request.OpenSession.class, Request.Numbered.class})
-    void callsFailAtOnceWithTheClustersSentence(Class<?> kind) throws InterruptedException {
+    void callsFailAtOnceWithTheClustersSentence(Class<? extends Request> kind)
+            throws InterruptedException {
         refuse(kind);
         assertAcquireRefusedWithin(Duration.ofMillis(50));
         assertCommandRefused();

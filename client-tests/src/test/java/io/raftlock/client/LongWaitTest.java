@@ -91,14 +91,12 @@ class LongWaitTest extends SimulatedClient {
         assertThat(valueOf(ends).isHeld()).isTrue();
         Candidate candidate = client.election("k").lead(token -> {});
         loop.threads.tickAll();
-        try (Caller thread = new Caller(loop)) {
-            FutureTask<Boolean> waits =
-                    thread.start(() -> client.latch("latch", 1).await(THRESHOLD.multipliedBy(2)));
-            loop.advance(THRESHOLD.multipliedBy(2));
-            assertThat(thread.finish(waits)).isFalse();
-            assertThat(server.waiters("k")).isOne();
-            candidate.resignAsync();
-        }
+        FutureTask<Boolean> waits =
+                thread.start(() -> client.latch("latch", 1).await(THRESHOLD.multipliedBy(2)));
+        loop.advance(THRESHOLD.multipliedBy(2));
+        assertThat(thread.finish(waits)).isFalse();
+        assertThat(server.waiters("k")).isOne();
+        candidate.resignAsync();
         assertThat(log.lines()).isEmpty();
     }
 }

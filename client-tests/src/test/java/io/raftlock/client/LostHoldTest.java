@@ -128,39 +128,37 @@ class LostHoldTest extends SimulatedClient {
 
     @Test
     void aThreadThatLostItsHoldsWaitsAnewAndIsToldAtEachUnlockItOwes() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            thread.run(lock::lock);
-            FencingToken first = thread.call(lock::fencingToken);
-            SessionId old = session();
-            long lastSign = cluster.lastArrivalNanos;
-            cluster.fallSilent();
-            loop.advance(ttlByTheClient().minusNanos(loop.nanoTime() - lastSign + 3_000_000));
-            assertThat(thread.call(lock::holdCount)).isEqualTo(2);
-            int heard = cluster.received.size();
-            loop.advance(Duration.ofMillis(3));
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-            assertThat(thread.call(lock::holdCount)).isZero();
-            assertThat(cluster.received).as("no packet was needed").hasSize(heard);
-            assertThat(server.isHeldBy(old, "k")).as("the cluster waits longer").isTrue();
-            loop.advance(TTL);
-            server.strangerLocks("k");
-            cluster.speakAgain();
-            assertLost(thread.start(Executors.callable(lock::unlock)));
-            FutureTask<Object> again = thread.start(Executors.callable(lock::lock));
-            loop.advance(TTL);
-            assertThat(again.isDone()).as("it waits behind the other owner").isFalse();
-            assertThat(server.waiters("k")).isEqualTo(1);
-            server.strangerUnlocks("k");
-            thread.finish(again);
-            assertThat(thread.call(lock::holdCount)).isEqualTo(1);
-            assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
-            assertThat(server.isHeldBy(session(), "k")).isTrue();
-            thread.run(lock::unlock);
-            assertLost(thread.start(Executors.callable(lock::unlock)));
-            assertThatThrownBy(() -> thread.run(lock::unlock))
-                    .hasCauseExactlyInstanceOf(IllegalMonitorStateException.class);
-        }
+        thread.run(lock::lock);
+        thread.run(lock::lock);
+        FencingToken first = thread.call(lock::fencingToken);
+        SessionId old = session();
+        long lastSign = cluster.lastArrivalNanos;
+        cluster.fallSilent();
+        loop.advance(ttlByTheClient().minusNanos(loop.nanoTime() - lastSign + 3_000_000));
+        assertThat(thread.call(lock::holdCount)).isEqualTo(2);
+        int heard = cluster.received.size();
+        loop.advance(Duration.ofMillis(3));
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
+        assertThat(thread.call(lock::holdCount)).isZero();
+        assertThat(cluster.received).as("no packet was needed").hasSize(heard);
+        assertThat(server.isHeldBy(old, "k")).as("the cluster waits longer").isTrue();
+        loop.advance(TTL);
+        server.strangerLocks("k");
+        cluster.speakAgain();
+        assertLost(thread.start(Executors.callable(lock::unlock)));
+        FutureTask<Object> again = thread.start(Executors.callable(lock::lock));
+        loop.advance(TTL);
+        assertThat(again.isDone()).as("it waits behind the other owner").isFalse();
+        assertThat(server.waiters("k")).isEqualTo(1);
+        server.strangerUnlocks("k");
+        thread.finish(again);
+        assertThat(thread.call(lock::holdCount)).isEqualTo(1);
+        assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
+        thread.run(lock::unlock);
+        assertLost(thread.start(Executors.callable(lock::unlock)));
+        assertThatThrownBy(() -> thread.run(lock::unlock))
+                .hasCauseExactlyInstanceOf(IllegalMonitorStateException.class);
         assertFree("after all unlocks");
     }
 
@@ -179,17 +177,15 @@ class LostHoldTest extends SimulatedClient {
 
     @Test
     void aLockThatIsLostWhileAThreadLocksItAgainIsNotCountedUp() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            loop.pause(TTL);
-            // Nothing has run on the loop since: the clock alone says that it is over.
-            assertLost(thread.start(Executors.callable(lock::lock)));
-            FutureTask<Object> again = thread.start(Executors.callable(lock::lock));
-            assertThat(again.isDone()).isFalse();
-            thread.finish(again);
-            assertThat(thread.call(lock::holdCount)).isEqualTo(1);
-            assertThat(server.isHeldBy(session(), "k")).isTrue();
-        }
+        thread.run(lock::lock);
+        loop.pause(TTL);
+        // Nothing has run on the loop since: the clock alone says that it is over.
+        assertLost(thread.start(Executors.callable(lock::lock)));
+        FutureTask<Object> again = thread.start(Executors.callable(lock::lock));
+        assertThat(again.isDone()).isFalse();
+        thread.finish(again);
+        assertThat(thread.call(lock::holdCount)).isEqualTo(1);
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
     }
 
     @Test

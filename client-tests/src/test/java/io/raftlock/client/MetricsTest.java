@@ -86,16 +86,13 @@ class MetricsTest extends SimulatedClient {
     @Test
     void threadsAreCountedLikeGrants() throws Exception {
         server.strangerLocks("taken");
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            thread.run(lock::lock);
-            assertThat(thread.call(() -> client.lock("taken").tryLock())).isFalse();
-            assertThat(thread.call(() -> client.lock("taken").tryLock(1, TimeUnit.SECONDS)))
-                    .isFalse();
-            assertThat(gauge("held")).isOne();
-            thread.run(lock::unlock);
-            thread.run(lock::unlock);
-        }
+        thread.run(lock::lock);
+        thread.run(lock::lock);
+        assertThat(thread.call(() -> client.lock("taken").tryLock())).isFalse();
+        assertThat(thread.call(() -> client.lock("taken").tryLock(1, TimeUnit.SECONDS))).isFalse();
+        assertThat(gauge("held")).isOne();
+        thread.run(lock::unlock);
+        thread.run(lock::unlock);
         assertThat(gauge("held")).isZero();
         assertThat(acquires("acquired").count()).isOne();
         assertThat(acquires("timeout").count()).isEqualTo(2);
@@ -128,11 +125,7 @@ class MetricsTest extends SimulatedClient {
     @Test
     void aLossThatShowsAtTheReleaseCountsToo() {
         LockGrant grant = grant();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Release
-                                ? ScriptedCluster.refused(ErrorCode.NOT_HOLDER)
-                                : null;
+        cluster.answers(Request.Release.class, ScriptedCluster.refused(ErrorCode.NOT_HOLDER));
         grant.releaseAsync();
         loop.advance(ROUND_TRIP);
         assertThat(losses("no_longer_held")).isOne();

@@ -46,11 +46,7 @@ class NoClusterTest extends SimulatedClient {
     void aTryThatABusyClusterPutsOffSaysSo() {
         openSession();
         int searched = cluster.connects.size();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.BUSY, "16384 wait")
-                                : null;
+        cluster.answers(Request.Acquire.class, new Response.Refused(ErrorCode.BUSY, "16384 wait"));
         CompletableFuture<Optional<LockGrant>> once = lock.tryAcquireAsync(Duration.ZERO);
         loop.advance(Duration.ofSeconds(5));
         assertThat(failureOf(once))
@@ -105,18 +101,16 @@ class NoClusterTest extends SimulatedClient {
     @Test
     void aTimedTryOfAThreadEndsInItsTimeWithNothing() throws Exception {
         cluster.killAll();
-        try (Caller thread = new Caller(loop)) {
-            assertEndsAfter(
-                    Duration.ofMillis(500),
-                    thread,
-                    () -> lock.tryLock(500, TimeUnit.MILLISECONDS),
-                    false);
-            assertEndsAfter(
-                    Duration.ofMillis(500),
-                    thread,
-                    () -> lock.tryAcquire(Duration.ofMillis(500)),
-                    Optional.empty());
-        }
+        assertEndsAfter(
+                Duration.ofMillis(500),
+                thread,
+                () -> lock.tryLock(500, TimeUnit.MILLISECONDS),
+                false);
+        assertEndsAfter(
+                Duration.ofMillis(500),
+                thread,
+                () -> lock.tryAcquire(Duration.ofMillis(500)),
+                Optional.empty());
         assertThat(cluster.count(Request.Acquire.class)).isZero();
     }
 
@@ -139,18 +133,16 @@ class NoClusterTest extends SimulatedClient {
     @Test
     void aTryThatDoesNotWaitEndsWithTheRequestTimeoutAndSaysWhy() throws Exception {
         cluster.killAll();
-        try (Caller thread = new Caller(loop)) {
-            List<Callable<?>> tries =
-                    List.of(
-                            () -> lock.tryLock(),
-                            () -> lock.tryLock(0, TimeUnit.SECONDS),
-                            () -> lock.tryLock(-1, TimeUnit.SECONDS),
-                            () -> lock.tryAcquire(Duration.ZERO));
-            for (Callable<?> each : tries) {
-                FutureTask<?> call = startedAndHeldUp(Duration.ofSeconds(5), thread, each);
-                assertThatThrownBy(() -> thread.finishNow(call))
-                        .hasCauseInstanceOf(ClusterUnavailableException.class);
-            }
+        List<Callable<?>> tries =
+                List.of(
+                        () -> lock.tryLock(),
+                        () -> lock.tryLock(0, TimeUnit.SECONDS),
+                        () -> lock.tryLock(-1, TimeUnit.SECONDS),
+                        () -> lock.tryAcquire(Duration.ZERO));
+        for (Callable<?> each : tries) {
+            FutureTask<?> call = startedAndHeldUp(Duration.ofSeconds(5), thread, each);
+            assertThatThrownBy(() -> thread.finishNow(call))
+                    .hasCauseInstanceOf(ClusterUnavailableException.class);
         }
     }
 

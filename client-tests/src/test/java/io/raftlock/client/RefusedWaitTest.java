@@ -23,17 +23,14 @@ class RefusedWaitTest extends SimulatedClient {
     private static final Response.Refused TOO_MANY =
             new Response.Refused(ErrorCode.TOO_MANY_PERMITS, "it has 1");
 
-    private final Caller thread = new Caller(loop);
-
     @BeforeEach
     void start() {
         openSession();
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         close(client);
-        thread.close();
     }
 
     private long lastAcquire() {

@@ -22,12 +22,9 @@ class RelockTest extends SimulatedClient {
     private static final AcquireOptions TEN_MINUTES =
             AcquireOptions.defaults().maxHold(Duration.ofMinutes(10));
 
-    private final Caller thread = new Caller(loop);
-
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         close(client);
-        thread.close();
     }
 
     private DistributedLock named(String what) {

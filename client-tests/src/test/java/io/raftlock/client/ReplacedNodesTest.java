@@ -80,13 +80,11 @@ class ReplacedNodesTest extends SimulatedClient {
         cluster.elect(0);
         cluster.add(address(3));
         server.setMembers(address(3));
-        try (Caller thread = new Caller(loop)) {
-            assertThat(thread.call(() -> client.describe("k"))).isEqualTo(Optional.empty());
-            cluster.killAll();
-            cluster.restart(3);
-            cluster.elect(3);
-            assertThat(thread.call(() -> client.describe("k"))).isEqualTo(Optional.empty());
-        }
+        assertThat(thread.call(() -> client.describe("k"))).isEqualTo(Optional.empty());
+        cluster.killAll();
+        cluster.restart(3);
+        cluster.elect(3);
+        assertThat(thread.call(() -> client.describe("k"))).isEqualTo(Optional.empty());
         assertThat(cluster.count(Request.OpenSession.class)).isZero();
     }
 

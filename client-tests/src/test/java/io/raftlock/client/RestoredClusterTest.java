@@ -60,23 +60,21 @@ class RestoredClusterTest extends SimulatedClient {
 
     @Test
     void holdersOfBeforeAreToldWhatHappened() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            LockGrant grant = grant(client.lock("other"));
-            restore();
-            loop.advance(Duration.ofSeconds(1));
-            assertThat(events).containsExactly("lost SESSION_EXPIRED");
-            assertThat(grant.isHeld()).isFalse();
-            CompletableFuture<Void> release = grant.releaseAsync();
-            loop.settle();
-            assertThat(failureOf(release))
-                    .isInstanceOf(LockLostException.class)
-                    .hasMessageContaining("(SESSION_EXPIRED: " + ENDED + ")");
-            assertThatThrownBy(() -> thread.run(lock::unlock))
-                    .cause()
-                    .isInstanceOf(LockLostException.class)
-                    .hasMessageContaining("(SESSION_EXPIRED: " + ENDED + ")");
-        }
+        thread.run(lock::lock);
+        LockGrant grant = grant(client.lock("other"));
+        restore();
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(events).containsExactly("lost SESSION_EXPIRED");
+        assertThat(grant.isHeld()).isFalse();
+        CompletableFuture<Void> release = grant.releaseAsync();
+        loop.settle();
+        assertThat(failureOf(release))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("(SESSION_EXPIRED: " + ENDED + ")");
+        assertThatThrownBy(() -> thread.run(lock::unlock))
+                .cause()
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("(SESSION_EXPIRED: " + ENDED + ")");
     }
 
     @Test

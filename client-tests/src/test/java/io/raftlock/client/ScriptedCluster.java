@@ -80,7 +80,6 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     private final Loop loop;
     private final long latencyNanos;
-
     private final List<Runnable> waitingRequests = new ArrayList<>();
     private final List<Runnable> waitingResponses = new ArrayList<>();
 
@@ -207,6 +206,11 @@ final class ScriptedCluster implements Transport, Scheduler {
         }
     }
 
+    /** Gives all requests of that kind this answer until {@link #answersInstead} is set anew. */
+    void answers(Class<? extends Request> kind, Response canned) {
+        answersInstead = request -> kind.isInstance(request) ? canned : null;
+    }
+
     /** Has no time for requests of these kinds until {@link #answersInstead} is set anew. */
     @SafeVarargs
     final void putsOff(Class<? extends Request>... kinds) {
@@ -255,10 +259,6 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     int connections() {
         return nodes.stream().mapToInt(node -> node.connections.size()).sum();
-    }
-
-    int waitingRequests() {
-        return waitingRequests.size();
     }
 
     int waitingResponses() {

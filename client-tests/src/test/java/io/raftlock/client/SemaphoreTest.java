@@ -49,14 +49,12 @@ class SemaphoreTest extends SimulatedClient {
 
     @Test
     void callersMayBlock() throws Exception {
-        try (Caller caller = new Caller(loop)) {
-            LockGrant all = caller.call(() -> three.acquire(3));
-            assertThat(all.lockName()).isEqualTo("s");
-            assertThat(caller.call(() -> three.tryAcquire(Duration.ZERO))).isEmpty();
-            caller.run(all::release);
-            assertThat(caller.call(() -> three.tryAcquire(3, MOMENT))).isPresent();
-            assertThat(caller.call(() -> client.semaphore("t", 1).acquire()).isHeld()).isTrue();
-        }
+        LockGrant all = thread.call(() -> three.acquire(3));
+        assertThat(all.lockName()).isEqualTo("s");
+        assertThat(thread.call(() -> three.tryAcquire(Duration.ZERO))).isEmpty();
+        thread.run(all::release);
+        assertThat(thread.call(() -> three.tryAcquire(3, MOMENT))).isPresent();
+        assertThat(thread.call(() -> client.semaphore("t", 1).acquire()).isHeld()).isTrue();
     }
 
     @Test

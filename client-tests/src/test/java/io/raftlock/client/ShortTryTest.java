@@ -24,12 +24,10 @@ class ShortTryTest extends SimulatedClient {
     @Test
     void aFreeLockIsGotHoweverShortTheTime() throws Exception {
         openSession();
-        try (Caller thread = new Caller(loop)) {
-            assertThat(thread.call(() -> lock.tryLock(1, TimeUnit.NANOSECONDS))).isTrue();
-            thread.run(lock::unlock);
-            Optional<LockGrant> grant = thread.call(() -> lock.tryAcquire(SHORT));
-            thread.run(grant.orElseThrow()::release);
-        }
+        assertThat(thread.call(() -> lock.tryLock(1, TimeUnit.NANOSECONDS))).isTrue();
+        thread.run(lock::unlock);
+        Optional<LockGrant> grant = thread.call(() -> lock.tryAcquire(SHORT));
+        thread.run(grant.orElseThrow()::release);
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(SHORT);
         assertThat(timeUntilDone(tried, OVERTIME)).isLessThanOrEqualTo(ROUND_TRIP);
         assertThat(valueOf(tried)).isPresent();
@@ -137,21 +135,15 @@ class ShortTryTest extends SimulatedClient {
         cluster.cutConnections();
         loop.advance(ROUND_TRIP);
         assertThat(timeUntilDone(lock.tryAcquireAsync(SHORT), TTL)).isEqualTo(SHORT);
-        try (Caller thread = new Caller(loop)) {
-            FutureTask<Boolean> tried = thread.start(() -> lock.tryLock(3, TimeUnit.MILLISECONDS));
-            loop.advance(Duration.ofMillis(3));
-            assertThat(thread.finishNow(tried)).isFalse();
-        }
+        FutureTask<Boolean> tried = thread.start(() -> lock.tryLock(3, TimeUnit.MILLISECONDS));
+        loop.advance(Duration.ofMillis(3));
+        assertThat(thread.finishNow(tried)).isFalse();
     }
 
     @Test
     void aTryThatABusyLeaderPutsOffEndsInOvertime() {
         openSession();
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.BUSY, "later")
-                                : null;
+        cluster.answers(Request.Acquire.class, new Response.Refused(ErrorCode.BUSY, "later"));
         CompletableFuture<Optional<LockGrant>> tried = lock.tryAcquireAsync(SHORT);
         assertThat(timeUntilDone(tried, TTL)).isLessThanOrEqualTo(SHORT.plus(OVERTIME));
         assertThat(valueOf(tried)).isEmpty();

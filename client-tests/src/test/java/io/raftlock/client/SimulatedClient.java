@@ -40,6 +40,9 @@ abstract class SimulatedClient {
     final ScriptedCluster cluster = new ScriptedCluster(loop, ROUND_TRIP.toNanos() / 2);
     final VirtualServer server = cluster.server;
 
+    /** For calls that block. */
+    final Caller thread = new Caller(loop);
+
     /** What the client told of its session. */
     final List<String> events = new ArrayList<>();
 
@@ -55,7 +58,8 @@ abstract class SimulatedClient {
     }
 
     @AfterEach
-    void keptTheProtocol() {
+    void keptTheProtocol() throws InterruptedException {
+        thread.close();
         assertThat(cluster.violations).isEmpty();
     }
 

@@ -109,11 +109,8 @@ class SimulatedClientTest extends SimulatedClient {
 
     @Test
     void aRefusalIsToldWithItsCode() {
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.QUEUE_FULL, "1000 wait")
-                                : null;
+        cluster.answers(
+                Request.Acquire.class, new Response.Refused(ErrorCode.QUEUE_FULL, "1000 wait"));
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         assertThat(failureOf(future))
@@ -125,11 +122,9 @@ class SimulatedClientTest extends SimulatedClient {
 
     @Test
     void aSessionThatIsRefusedFailsTheCallsThatWaitForIt() {
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.OpenSession
-                                ? new Response.Refused(ErrorCode.TOO_MANY_SESSIONS, "full")
-                                : null;
+        cluster.answers(
+                Request.OpenSession.class,
+                new Response.Refused(ErrorCode.TOO_MANY_SESSIONS, "full"));
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         assertThat(failureOf(future))

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.Request;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,17 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A thread that lost a lock is told so once, before it can take the lock anew. */
 class ToldOnceTest extends SimulatedClient {
-    private Caller thread;
-
-    @BeforeEach
-    void startThread() {
-        thread = new Caller(loop);
-    }
-
-    @AfterEach
-    void endThread() throws InterruptedException {
-        thread.close();
-    }
 
     /** The methods of {@link java.util.concurrent.locks.Lock} that take the lock. */
     enum Way {

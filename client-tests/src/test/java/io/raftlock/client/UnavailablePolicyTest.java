@@ -91,13 +91,11 @@ class UnavailablePolicyTest extends SimulatedClient {
                         () -> refusing.tryLock(1, TimeUnit.MINUTES),
                         () -> refusing.acquire(),
                         () -> refusing.tryAcquire(Duration.ofMinutes(1)));
-        try (Caller thread = new Caller(loop)) {
-            for (Callable<?> each : calls) {
-                long before = loop.nanoTime();
-                assertThatThrownBy(() -> thread.call(each))
-                        .hasCauseInstanceOf(ClusterUnavailableException.class);
-                assertThat(loop.nanoTime() - before).isLessThan(TimeUnit.MILLISECONDS.toNanos(9));
-            }
+        for (Callable<?> each : calls) {
+            long before = loop.nanoTime();
+            assertThatThrownBy(() -> thread.call(each))
+                    .hasCauseInstanceOf(ClusterUnavailableException.class);
+            assertThat(loop.nanoTime() - before).isLessThan(TimeUnit.MILLISECONDS.toNanos(9));
         }
     }
 

@@ -97,48 +97,44 @@ class UnlockTest extends SimulatedClient {
 
     @Test
     void afterAConnectionIsCutDuringUnlockTheThreadLocksAtOnce() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            FencingToken first = thread.call(lock::fencingToken);
-            cluster.requestWaits = Request.Release.class::isInstance;
-            FutureTask<Object> unlock = thread.start(Executors.callable(lock::unlock));
-            loop.advance(ROUND_TRIP);
-            cluster.cutConnections();
-            // The late copy arrives on the connection that is gone, after the retry.
-            cluster.requestWaits = request -> false;
-            thread.finish(unlock);
-            long start = loop.nanoTime();
-            thread.run(lock::lock);
-            assertThat(Duration.ofNanos(loop.nanoTime() - start))
-                    .isLessThanOrEqualTo(ROUND_TRIP.multipliedBy(2));
-            cluster.letRequestsGo();
-            loop.advance(TTL);
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
-            assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
-            assertThat(server.isHeldBy(session(), "k")).isTrue();
-            thread.run(lock::unlock);
-        }
+        thread.run(lock::lock);
+        FencingToken first = thread.call(lock::fencingToken);
+        cluster.requestWaits = Request.Release.class::isInstance;
+        FutureTask<Object> unlock = thread.start(Executors.callable(lock::unlock));
+        loop.advance(ROUND_TRIP);
+        cluster.cutConnections();
+        // The late copy arrives on the connection that is gone, after the retry.
+        cluster.requestWaits = request -> false;
+        thread.finish(unlock);
+        long start = loop.nanoTime();
+        thread.run(lock::lock);
+        assertThat(Duration.ofNanos(loop.nanoTime() - start))
+                .isLessThanOrEqualTo(ROUND_TRIP.multipliedBy(2));
+        cluster.letRequestsGo();
+        loop.advance(TTL);
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
+        assertThat(thread.call(lock::fencingToken)).isGreaterThan(first);
+        assertThat(server.isHeldBy(session(), "k")).isTrue();
+        thread.run(lock::unlock);
         assertFree("after both");
     }
 
     @Test
     void anInnerUnlockAsksForNothing() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            thread.run(lock::lock);
-            thread.run(lock::unlock);
-            assertThat(thread.call(lock::holdCount)).isEqualTo(1);
-            assertThat(cluster.count(Request.Release.class)).isZero();
-            cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.RELEASED;
-            FutureTask<Object> last = thread.start(Executors.callable(lock::unlock));
-            loop.advance(ROUND_TRIP);
-            assertThat(last.isDone()).isFalse();
-            assertThat(server.isHeld("k")).isFalse();
-            cluster.responseArrives = (response, push) -> true;
-            cluster.cutConnections();
-            thread.finish(last);
-            assertThat(thread.call(lock::holdCount)).isZero();
-        }
+        thread.run(lock::lock);
+        thread.run(lock::lock);
+        thread.run(lock::unlock);
+        assertThat(thread.call(lock::holdCount)).isEqualTo(1);
+        assertThat(cluster.count(Request.Release.class)).isZero();
+        cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.RELEASED;
+        FutureTask<Object> last = thread.start(Executors.callable(lock::unlock));
+        loop.advance(ROUND_TRIP);
+        assertThat(last.isDone()).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
+        cluster.responseArrives = (response, push) -> true;
+        cluster.cutConnections();
+        thread.finish(last);
+        assertThat(thread.call(lock::holdCount)).isZero();
         assertFree("after the last");
     }
 
@@ -169,16 +165,13 @@ class UnlockTest extends SimulatedClient {
 
     @Test
     void anUnlockThatFindsNoClusterEndsWithTheLease() throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            thread.run(lock::lock);
-            long start = loop.nanoTime();
-            cluster.killAll();
-            FutureTask<Object> unlock = thread.start(Executors.callable(lock::unlock));
-            assertThatThrownBy(() -> thread.finish(unlock))
-                    .hasCauseInstanceOf(LockLostException.class);
-            assertThat(Duration.ofNanos(loop.nanoTime() - start)).isLessThan(TTL);
-            assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
-        }
+        thread.run(lock::lock);
+        long start = loop.nanoTime();
+        cluster.killAll();
+        FutureTask<Object> unlock = thread.start(Executors.callable(lock::unlock));
+        assertThatThrownBy(() -> thread.finish(unlock)).hasCauseInstanceOf(LockLostException.class);
+        assertThat(Duration.ofNanos(loop.nanoTime() - start)).isLessThan(TTL);
+        assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
     }
 
     @Test

@@ -23,7 +23,6 @@ class UpgradeAfterLossTest extends SimulatedClient {
     private static final Duration LEASE = Duration.ofSeconds(3);
     private static final AcquireOptions LEASED = AcquireOptions.defaults().maxHold(LEASE);
 
-    private final Caller thread = new Caller(loop);
     private DistributedLock read;
     private DistributedLock write;
 
@@ -34,9 +33,8 @@ class UpgradeAfterLossTest extends SimulatedClient {
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         close(client);
-        thread.close();
     }
 
     private FutureTask<Boolean> upgrade(boolean isTimed) throws InterruptedException {
@@ -116,11 +114,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
     @Test
     void theClustersRefusalEndsTheReadHoldToo() throws Exception {
         thread.run(read::lock);
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.Acquire
-                                ? new Response.Refused(ErrorCode.NOT_HOLDER, "")
-                                : null;
+        cluster.answers(Request.Acquire.class, new Response.Refused(ErrorCode.NOT_HOLDER, ""));
         assertLost(upgrade(true), LossReason.NO_LONGER_HELD);
         assertThat(thread.call(read::isHeldByCurrentThread)).isFalse();
     }

@@ -95,24 +95,22 @@ class WaitsAndHoldsTest extends SimulatedClient {
     @ParameterizedTest
     @EnumSource(TimeUnit.class)
     void aThreadsWaitIsTheSameInEveryUnit(TimeUnit unit) throws Exception {
-        try (Caller thread = new Caller(loop)) {
-            for (long free : new long[] {Long.MIN_VALUE, -1, 0, Long.MAX_VALUE}) {
-                assertThat(thread.call(() -> lock.tryLock(free, unit))).isTrue();
-                thread.run(lock::unlock);
-            }
-            server.strangerLocks("k");
-            for (long taken : new long[] {Long.MIN_VALUE, -1, 0}) {
-                long start = loop.nanoTime();
-                assertThat(thread.call(() -> lock.tryLock(taken, unit))).isFalse();
-                assertThat(loop.nanoTime() - start).isLessThan(ROUND_TRIP.toNanos() * 2);
-            }
-            FutureTask<Boolean> one = thread.start(() -> lock.tryLock(1, unit));
-            // It hears at least that the lock is taken.
-            loop.advance(Duration.ofNanos(Math.max(unit.toNanos(1), ROUND_TRIP.toNanos())));
-            assertThat(thread.finishNow(one)).isFalse();
-            loop.advance(ROUND_TRIP.multipliedBy(2));
-            assertThat(server.waiters("k")).isZero();
+        for (long free : new long[] {Long.MIN_VALUE, -1, 0, Long.MAX_VALUE}) {
+            assertThat(thread.call(() -> lock.tryLock(free, unit))).isTrue();
+            thread.run(lock::unlock);
         }
+        server.strangerLocks("k");
+        for (long taken : new long[] {Long.MIN_VALUE, -1, 0}) {
+            long start = loop.nanoTime();
+            assertThat(thread.call(() -> lock.tryLock(taken, unit))).isFalse();
+            assertThat(loop.nanoTime() - start).isLessThan(ROUND_TRIP.toNanos() * 2);
+        }
+        FutureTask<Boolean> one = thread.start(() -> lock.tryLock(1, unit));
+        // It hears at least that the lock is taken.
+        loop.advance(Duration.ofNanos(Math.max(unit.toNanos(1), ROUND_TRIP.toNanos())));
+        assertThat(thread.finishNow(one)).isFalse();
+        loop.advance(ROUND_TRIP.multipliedBy(2));
+        assertThat(server.waiters("k")).isZero();
     }
 
     static Stream<Duration> badHolds() {
