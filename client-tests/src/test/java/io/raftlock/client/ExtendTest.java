@@ -186,7 +186,7 @@ class ExtendTest extends SimulatedClient {
         Response tooOld = new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "a node is too old");
         cluster.answersInstead = request -> request instanceof Request.ExtendHold ? tooOld : null;
         loop.advance(SHORT);
-        assertThatThrownBy(() -> caller.finishNow(extending))
+        assertThatThrownBy(() -> thread.finishNow(extending))
                 .hasCauseInstanceOf(LockLostException.class);
         assertThat(server.isHeld(lock.name())).isFalse();
     }
