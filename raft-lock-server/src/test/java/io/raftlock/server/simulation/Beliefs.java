@@ -183,11 +183,14 @@ final class Beliefs {
                         this);
                 // Who has not heard of a forced release can rely on its token alone.
                 require(
-                        isInLog() || recalls().isEnforced(claim),
+                        world.history.isHeld(claim) || recalls().isEnforced(claim),
                         "%s is believed, and the log has ended it",
                         this);
             } else if (isPromised()) {
-                require(isInLog() || isTakenAway(), "%s ends before remaining() said", this);
+                require(
+                        world.history.isHeld(claim) || isTakenAway(),
+                        "%s ends before remaining() said",
+                        this);
             }
         }
 
@@ -199,8 +202,9 @@ final class Beliefs {
             return isFromCache;
         }
 
+        /** Whether the present cluster has the hold. */
         boolean isInLog() {
-            return claim != null && world.history.isHeld(claim);
+            return claim != null && world.history.holds(claim.session(), claim.number());
         }
 
         private ModelRecalls recalls() {
@@ -256,9 +260,7 @@ final class Beliefs {
         void ended(Throwable failure) {
             if (failure == null) {
                 require(
-                        !isInLog()
-                                || claim.lock().terms().isCached()
-                                || world.history.isEnded(claim.session()),
+                        !isInLog() || claim.lock().terms().isCached(),
                         "%s is released, and the log still has it",
                         this);
             } else if (failure instanceof LockLostException lost

@@ -41,16 +41,19 @@ enum Narrowed {
     /** Answers come late, and then none. */
     LOSSES(Workload.MUTEXES, 6, fault(LOSSY, 0, 2_000), fault(CUT_OFF, 2_000, 3_000)),
 
+    /** A session expires while its last command is under way. */
+    STALLS(Workload.MUTEXES, 6, fault(STALL, 3_000, 2_800), fault(KILL_CLIENT, 200, 0)),
+
     /** What is decided takes effect late, maybe under the next leader. */
-    STALLS(
+    STALLS_AND_ELECTIONS(
             Workload.MUTEXES,
-            1,
+            6,
             fault(STALL, 800, 2_500),
             fault(KILL_CLIENT, 200, 0),
             fault(ELECT, 2_200, 0)),
 
     /** Holds are granted and run out while the end of an earlier one is under way. */
-    SHORT_STALLS(Workload.MUTEXES, 1, shortStalls()),
+    SHORT_STALLS(Workload.MUTEXES, 2, shortStalls()),
 
     /** Acquires share entries with their cancels. */
     CACHED_AND_STALLED(Workload.CACHED_LOCKS, 3, shortStalls()),
@@ -162,8 +165,8 @@ enum Narrowed {
             case AN_UPGRADE_SURVIVES_ITS_READ_HOLD -> THREADS;
             case A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE -> CACHED_AND_CUT_OFF;
             case A_LEASE_IS_COUNTED_FROM_THE_ANSWER -> LOSSES;
-            case AN_EXPIRY_IS_NOT_CHECKED_AGAIN, AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER ->
-                    STALLS;
+            case AN_EXPIRY_IS_NOT_CHECKED_AGAIN -> STALLS;
+            case AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER -> STALLS_AND_ELECTIONS;
             case SPARE_TOKENS_OUTLIVE_A_HOLD_THAT_ENDED_IN_THE_ENTRY -> CACHED_AND_STALLED;
             case AN_EXPIRY_IS_NOT_BOUND_TO_ITS_GRANT, A_MAX_HOLD_IS_COUNTED_FROM_THE_ANSWER ->
                     SHORT_STALLS;

@@ -52,7 +52,7 @@ final class Program {
         process = new ClientProcess(world, network);
         requestTimeout = chance.duration(200, 3_000);
         refusesInOutage = chance.percent(10);
-        isQuiet = chance.percent(20);
+        isQuiet = world.isQuiet && chance.percent(60);
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(endpoints)

@@ -117,7 +117,7 @@ record Schedule(
     private static Schedule of(long seed, Fault.Kind[] kinds) {
         Chance chance = new Chance(seed);
         List<Fault> faults = new ArrayList<>();
-        long count = chance.between(0, 25);
+        long count = chance.between(0, chance.percent(20) ? 25 : 10);
         for (int each = 0; each < count; each++) {
             Fault.Kind kind = kinds[(int) chance.between(0, kinds.length - 1)];
             faults.add(

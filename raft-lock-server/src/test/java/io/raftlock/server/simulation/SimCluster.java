@@ -277,7 +277,8 @@ final class SimCluster {
     }
 
     void stall(long millis) {
-        stalledUntilNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+        long endNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+        stalledUntilNanos = Math.max(stalledUntilNanos, endNanos);
     }
 
     long stalledForNanos() {

@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 
 import java.util.ArrayList;
@@ -77,6 +78,9 @@ final class SimNetwork {
         private boolean isBroken;
         private boolean isClosedAtClient;
 
+        /** A client that was sent away may ignore what follows, until it is attached again. */
+        private boolean isHeeded;
+
         private Link(ClientProcess client, SimNode node, Transport.Listener listener) {
             this.client = client;
             this.node = node;
@@ -111,14 +115,21 @@ final class SimNetwork {
         private void respond(ResponseFrame sent) {
             ResponseFrame frame = Bytes.written(sent);
             checks.written(frame);
-            toClient.send(
-                    () ->
-                            atClient(
-                                    () -> {
-                                        timeline.trace(this, "receives", frame);
-                                        world.beliefs.told(client, frame.response());
-                                        listener.received(frame);
-                                    }));
+            toClient.send(() -> atClient(() -> deliver(frame)));
+        }
+
+        private void deliver(ResponseFrame frame) {
+            timeline.trace(this, "receives", frame);
+            Response response = frame.response();
+            if (response instanceof Response.NotLeader) {
+                isHeeded = false;
+            } else if (response instanceof Response.SessionOpened
+                    || response instanceof Response.Attached) {
+                isHeeded = true;
+            } else if (isHeeded) {
+                world.beliefs.told(client, response);
+            }
+            listener.received(frame);
         }
 
         /** What was sent before still arrives. */

@@ -101,7 +101,7 @@ final class ThreadCaller implements Runnable {
         unlock(held);
         if (second != null) {
             work(second, false);
-        } else if (call.isCached() && chance.percent(4)) {
+        } else if (call.isCached() && chance.percent(10)) {
             takeInABurst(call);
         }
     }
@@ -117,11 +117,14 @@ final class ThreadCaller implements Runnable {
         if (first.call.isReadWrite() && chance.percent(50)) {
             return lock(first.call.counterpart(), first.call.isExclusive ? null : first);
         }
-        Call call = Call.any(program, this);
-        call.longest = chance.percent(70) ? null : call.longest;
-        return call.lock != null && Collections.disjoint(call.names, first.call.names)
-                ? lock(call, null)
-                : null;
+        for (int attempt = 0; attempt < 3; attempt++) {
+            Call call = Call.any(program, this);
+            call.longest = chance.percent(80) ? null : call.longest;
+            if (call.lock != null && Collections.disjoint(call.names, first.call.names)) {
+                return lock(call, null);
+            }
+        }
+        return null;
     }
 
     private void validate(Belief held) {

@@ -17,6 +17,10 @@ final class World {
     final History history = new History();
     final Beliefs beliefs = new Beliefs(this);
     final BatonThreads threads;
+
+    /** Whether most programs say little. */
+    final boolean isQuiet;
+
     final List<LockName> locks;
 
     /** Holds that were detached lately; any program may take them up. */
@@ -35,6 +39,7 @@ final class World {
     World(Schedule schedule) {
         this.schedule = schedule;
         chance = new Chance(schedule.seed());
+        isQuiet = chance.percent(20);
         threads = new BatonThreads(timeline, chance);
         // These are also the names of the stripes of "lock".
         locks =
