@@ -14,7 +14,7 @@ import java.util.Optional;
  * Warns when the cluster ignores the client's credentials: once, unless it has accepted them again
  * in between. Owned by the loop.
  */
-public final class CredentialsCheck {
+final class CredentialsCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialsCheck.class);
 
     private final @Nullable Login login;

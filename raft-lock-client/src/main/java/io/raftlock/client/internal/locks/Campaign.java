@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * whenever it gets it. So no other callback can delay an election or a revocation. Other threads
  * may query its state and make it resign.
  */
-public final class Campaign implements Candidate, Runnable {
+final class Campaign implements Candidate, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,7 +47,7 @@ public final class Campaign implements Candidate, Runnable {
     /** Ends what the candidate's thread waits for. */
     private Runnable wake = () -> {};
 
-    public Campaign(ClusterLock lock, AcquireOptions options, Role role, ClientContext context) {
+    Campaign(ClusterLock lock, AcquireOptions options, Role role, ClientContext context) {
         this.lock = lock;
         this.options = options.whenUnavailable(UnavailablePolicy.WAIT);
         this.role = role;
@@ -133,7 +133,7 @@ public final class Campaign implements Candidate, Runnable {
     }
 
     /** Makes the candidate resign, without waiting for it. */
-    public synchronized void startResigning() {
+    synchronized void startResigning() {
         hasResigned = true;
         wake.run();
     }

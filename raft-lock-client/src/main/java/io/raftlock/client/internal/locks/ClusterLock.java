@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 /**
  * The users' view of a lock. Has no state of its own, so all objects of one name are the same lock.
  */
-public final class ClusterLock implements DistributedLock {
+final class ClusterLock implements DistributedLock {
     private final LockKey key;
     private final Calls calls;
     private final ThreadLocal<ThreadOwner> threadOwners;

@@ -15,7 +15,7 @@ import java.util.WeakHashMap;
  * threads, because many threads never make these calls, and a thread may outlive the client. For
  * use by any thread.
  */
-public final class OwedUnlocks {
+final class OwedUnlocks {
     /**
      * Limit for each thread. The oldest are forgotten: their {@code unlock} then reports that the
      * lock is not held.
@@ -36,7 +36,7 @@ public final class OwedUnlocks {
     }
 
     /** Adds unlocks that the calling thread owes, because of its latest loss. */
-    public synchronized void add(LockKey lock, int count, LossReason reason) {
+    synchronized void add(LockKey lock, int count, LossReason reason) {
         if (count > 0) {
             PerThread unlocks =
                     threads.computeIfAbsent(Thread.currentThread(), thread -> new PerThread());
@@ -46,7 +46,7 @@ public final class OwedUnlocks {
     }
 
     /** Returns why the calling thread lost the lock, or null if it owes no unlock for it. */
-    public synchronized @Nullable LossReason reason(LockKey lock) {
+    synchronized @Nullable LossReason reason(LockKey lock) {
         PerThread unlocks = threads.get(Thread.currentThread());
         Owed owed = unlocks == null ? null : unlocks.get(lock);
         return owed == null ? null : owed.reason;
@@ -56,7 +56,7 @@ public final class OwedUnlocks {
      * Counts one unlock of the calling thread, and returns the result that {@link #reason} had
      * before.
      */
-    public synchronized @Nullable LossReason countUnlock(LockKey lock) {
+    synchronized @Nullable LossReason countUnlock(LockKey lock) {
         PerThread unlocks = threads.get(Thread.currentThread());
         Owed owed = unlocks == null ? null : unlocks.get(lock);
         if (unlocks == null || owed == null) {

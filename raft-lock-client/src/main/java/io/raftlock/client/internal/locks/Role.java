@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** What a candidate does while it is the leader. Owned by the candidate's thread. */
-public sealed interface Role {
+sealed interface Role {
 
     /**
      * Returns when the candidate has stopped working as the leader.
@@ -52,7 +52,7 @@ public sealed interface Role {
         private final LeaderTask task;
         private final Backoff pauses;
 
-        public Working(LeaderTask task, RandomGenerator random) {
+        Working(LeaderTask task, RandomGenerator random) {
             this.task = task;
             pauses = new Backoff(FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS, 2, random);
         }

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * One thread as an owner of locks in one client: its holds, and losses that it has not been told
  * of. Used and kept by that thread alone.
  */
-public final class ThreadOwner {
+final class ThreadOwner {
     private final long number;
     private final OwedUnlocks owed;
     private final Map<LockKey, Reentrant> holds = new HashMap<>();
@@ -56,7 +56,7 @@ public final class ThreadOwner {
     }
 
     /** Returns the client's threads as owners, numbered by the counter. */
-    public static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
+    static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
         // A thread that holds nothing keeps its number but no object of this library: it may
         // outlive the client and the application.
         ThreadLocal<Long> numbers = ThreadLocal.withInitial(counter::incrementAndGet);

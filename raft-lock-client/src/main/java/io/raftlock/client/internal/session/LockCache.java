@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class LockCache implements CachedLock.Owner {
     /** Beyond it, the lock that was granted first is evicted. */
-    public static final int MAX_LOCKS = 10_000;
+    static final int MAX_LOCKS = 10_000;
 
     private final Loop loop;
     private final ClientSession session;

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * Warns once of each wait for a lock that takes long, and names the holder. Of several waits for
  * one lock that are found at the same time, it warns of the first. Owned by the loop.
  */
-public final class LongWaits {
+final class LongWaits {
     private static final Logger LOG = LoggerFactory.getLogger(LongWaits.class);
 
     /** Per check; the next one warns of the others. */

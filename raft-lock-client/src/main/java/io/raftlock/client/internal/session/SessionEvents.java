@@ -28,7 +28,7 @@ public final class SessionEvents {
     private final Callbacks callbacks;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
-    public SessionEvents(Callbacks callbacks) {
+    SessionEvents(Callbacks callbacks) {
         this.callbacks = callbacks;
     }
 
@@ -62,7 +62,7 @@ public final class SessionEvents {
         subscriptions.forEach(each -> each.enqueue(SessionListener::onRecovered, false));
     }
 
-    public void lost(LossReason reason) {
+    void lost(LossReason reason) {
         subscriptions.forEach(each -> each.enqueue(listener -> listener.onLost(reason), true));
     }
 
