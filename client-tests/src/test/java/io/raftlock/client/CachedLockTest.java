@@ -233,12 +233,7 @@ class CachedLockTest extends CachingClient {
     @Test
     void aLateExtensionDoesNotLimitTheNextUse() throws Exception {
         LockGrant first = grant();
-        FutureTask<Object> late =
-                thread.start(
-                        () -> {
-                            first.extend(PERIOD);
-                            return null;
-                        });
+        FutureTask<Void> late = thread.begin(() -> first.extend(PERIOD));
         first.releaseAsync();
         LockGrant second = take();
         assertThatThrownBy(() -> thread.finish(late)).hasCauseInstanceOf(LockLostException.class);
@@ -298,12 +293,7 @@ class CachedLockTest extends CachingClient {
         RaftLockClient closing = build(builder().cacheFor(CACHE_TIME), 4);
         release(grant(closing.lock("k")));
         LockGrant use = grant(closing.lock("used"));
-        FutureTask<Object> closed =
-                thread.start(
-                        () -> {
-                            closing.close(Duration.ofHours(1));
-                            return null;
-                        });
+        FutureTask<Void> closed = thread.begin(() -> closing.close(Duration.ofHours(1)));
         loop.advance(PERIOD);
         assertFree("while the client waits");
         assertThat(use.isHeld()).isTrue();

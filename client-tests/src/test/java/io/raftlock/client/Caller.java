@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -68,17 +69,18 @@ final class Caller implements AutoCloseable {
         return task;
     }
 
+    /** The same for a call without a result. */
+    FutureTask<Void> begin(Runnable call) throws InterruptedException {
+        return start(Executors.<Void>callable(call, null));
+    }
+
     /** Makes a call that need not wait, or only for the cluster. */
     <T> T call(Callable<T> call) throws Exception {
         return finish(start(call));
     }
 
     void run(Runnable call) throws Exception {
-        call(
-                () -> {
-                    call.run();
-                    return null;
-                });
+        finish(begin(call));
     }
 
     /** Moves the time until the call is over. */

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,9 +53,7 @@ class CredentialsTest extends SimulatedClient {
                 billing.lock("k").tryAcquireAsync(Duration.ofMinutes(1));
         loop.advance(Duration.ofSeconds(1));
         assertThat(failureOf(waiting))
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.DENIED))
+                .satisfies(refusedWith(RefusalCode.DENIED))
                 .hasMessageContaining("wrong secret");
 
         accept("old");

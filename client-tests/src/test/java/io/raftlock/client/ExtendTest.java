@@ -1,5 +1,8 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,11 +40,7 @@ class ExtendTest extends SimulatedClient {
     }
 
     private FutureTask<Void> extend(LockGrant grant, Duration time) throws InterruptedException {
-        return thread.start(
-                () -> {
-                    grant.extend(time);
-                    return null;
-                });
+        return thread.begin(() -> grant.extend(time));
     }
 
     @Test
@@ -156,9 +155,7 @@ class ExtendTest extends SimulatedClient {
         assertThatThrownBy(() -> thread.finishNow(extending))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(reason));
+                .satisfies(lostBy(reason));
     }
 
     @Test
@@ -195,9 +192,7 @@ class ExtendTest extends SimulatedClient {
         loop.advance(ROUND_TRIP);
         assertThatThrownBy(() -> thread.finishNow(extending))
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.INCOMPATIBLE));
+                .satisfies(refusedWith(RefusalCode.INCOMPATIBLE));
     }
 
     @Test

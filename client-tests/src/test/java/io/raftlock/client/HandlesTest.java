@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,9 +84,7 @@ class HandlesTest extends ThreadedClient {
         two.release();
         lock.lock();
         assertThatThrownBy(client.semaphore("k", 5)::availablePermits)
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.WRONG_KIND));
+                .satisfies(refusedWith(RefusalCode.WRONG_KIND));
     }
 
     @Test

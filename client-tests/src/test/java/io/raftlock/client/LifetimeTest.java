@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,8 +43,6 @@ class LifetimeTest extends SimulatedClient {
         assertThatThrownBy(() -> thread.run(call))
                 .cause()
                 .hasMessage("the cluster is too old to " + action + "; upgrade all its nodes")
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.INCOMPATIBLE));
+                .satisfies(refusedWith(RefusalCode.INCOMPATIBLE));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,9 +26,7 @@ class LimitReachedTest extends SimulatedClient {
     private static void assertLimit(Throwable thrown) {
         assertThat(thrown)
                 .hasMessageContaining(SENTENCE)
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.LIMIT_REACHED));
+                .satisfies(refusedWith(RefusalCode.LIMIT_REACHED));
     }
 
     private void assertAcquireRefusedWithin(Duration time) {

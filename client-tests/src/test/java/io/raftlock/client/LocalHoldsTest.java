@@ -33,11 +33,7 @@ class LocalHoldsTest extends SimulatedClient {
     }
 
     private FutureTask<Void> startLocking(Caller thread) throws InterruptedException {
-        return thread.start(
-                () -> {
-                    lock.lockWith(LOCAL);
-                    return null;
-                });
+        return thread.begin(() -> lock.lockWith(LOCAL));
     }
 
     @Test

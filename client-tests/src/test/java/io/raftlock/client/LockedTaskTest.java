@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,10 +73,7 @@ class LockedTaskTest extends ThreadedClient {
         assertThat(lock.remaining()).isLessThanOrEqualTo(Duration.ofMillis(200));
         awaitOnLoop(() -> !server.isHeld("k"));
         assertThat(lock.tryAcquire(Duration.ZERO)).isPresent();
-        assertThatThrownBy(lock::unlock)
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.MAX_HOLD_REACHED));
+        assertThatThrownBy(lock::unlock).satisfies(lostBy(LossReason.MAX_HOLD_REACHED));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -168,11 +170,7 @@ class LostHoldTest extends SimulatedClient {
 
     private static void assertLost(FutureTask<?> unlock) {
         assertThat(unlock.isDone()).isTrue();
-        assertThatThrownBy(unlock::get)
-                .cause()
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.LEASE_RAN_OUT));
+        assertThatThrownBy(unlock::get).cause().satisfies(lostBy(LossReason.LEASE_RAN_OUT));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.Request;
@@ -38,11 +40,7 @@ class MaxHoldTest extends SimulatedClient {
         assertThat(lost).hasSize(1);
         CompletableFuture<Void> release = grant.releaseAsync();
         loop.settle();
-        assertThat(failureOf(release))
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        thrown ->
-                                assertThat(thrown.reason()).isEqualTo(LossReason.MAX_HOLD_REACHED));
+        assertThat(failureOf(release)).satisfies(lostBy(LossReason.MAX_HOLD_REACHED));
     }
 
     @Test
@@ -98,10 +96,7 @@ class MaxHoldTest extends SimulatedClient {
         cluster.letResponsesGo();
         loop.advance(ROUND_TRIP.dividedBy(2));
         assertThat(server.isHeld("a")).isTrue();
-        assertThat(failureOf(acquired))
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.MAX_HOLD_REACHED));
+        assertThat(failureOf(acquired)).satisfies(lostBy(LossReason.MAX_HOLD_REACHED));
         assertThat(valueOf(tried)).isEmpty();
         loop.advance(ROUND_TRIP.dividedBy(2));
         assertThat(cluster.count(Request.CancelAcquire.class)).isEqualTo(2);

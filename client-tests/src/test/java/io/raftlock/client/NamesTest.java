@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,9 +61,7 @@ class NamesTest extends SimulatedClient {
     @MethodSource("badNames")
     void aBadNameIsRefusedBeforeAnythingIsSent(String name) {
         assertThatThrownBy(() -> client.lock(name))
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.INVALID_NAME));
+                .satisfies(refusedWith(RefusalCode.INVALID_NAME));
         loop.advance(TTL);
         assertThat(cluster.connects).isEmpty();
         assertThat(cluster.sent).isZero();

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,15 +42,6 @@ class ReadWriteLockTest extends SimulatedClient {
         other.close();
     }
 
-    private static FutureTask<Void> start(Caller thread, Runnable call)
-            throws InterruptedException {
-        return thread.start(
-                () -> {
-                    call.run();
-                    return null;
-                });
-    }
-
     private boolean tryLock(Caller thread, DistributedLock wanted) throws Exception {
         FutureTask<Boolean> tried = thread.start(() -> wanted.tryLock(1, TimeUnit.SECONDS));
         loop.advance(Duration.ofSeconds(1));
@@ -77,7 +70,7 @@ class ReadWriteLockTest extends SimulatedClient {
     @Test
     void aReaderEntersAgainThoughAWriterWaitsAndOthersQueueUp() throws Exception {
         caller.run(read::lock);
-        FutureTask<Void> writer = start(other, write::lock);
+        FutureTask<Void> writer = other.begin(write::lock);
         loop.advance(MOMENT);
         caller.run(read::lock);
         assertThat(caller.call(read::holdCount)).isEqualTo(2);
@@ -102,7 +95,7 @@ class ReadWriteLockTest extends SimulatedClient {
     @Test
     void aWriterBecomesAReaderWithoutLettingGo() throws Exception {
         caller.run(write::lock);
-        FutureTask<Void> writer = start(other, write::lock);
+        FutureTask<Void> writer = other.begin(write::lock);
         caller.run(read::lock);
         assertThat(caller.call(read::fencingToken)).isGreaterThan(caller.call(write::fencingToken));
         caller.run(write::unlock);
@@ -123,11 +116,7 @@ class ReadWriteLockTest extends SimulatedClient {
         loop.advance(MOMENT);
         assertThatThrownBy(() -> tryLock(other, write))
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused ->
-                                assertThat(refused.code())
-                                        .isEqualTo(RefusalCode.UPGRADE_NOT_ALLOWED))
+                .satisfies(refusedWith(RefusalCode.UPGRADE_NOT_ALLOWED))
                 .hasMessageContaining("release the read lock first");
         other.run(read::unlock);
         assertThat(caller.finish(upgrade)).isTrue();
@@ -181,9 +170,7 @@ class ReadWriteLockTest extends SimulatedClient {
         caller.run(read::lock);
         assertThatThrownBy(() -> caller.run(lock::lock))
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.WRONG_KIND));
+                .satisfies(refusedWith(RefusalCode.WRONG_KIND));
     }
 
     @Test
@@ -192,9 +179,7 @@ class ReadWriteLockTest extends SimulatedClient {
         CompletableFuture<LockGrant> future = read.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         assertThat(failureOf(future))
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.INCOMPATIBLE))
+                .satisfies(refusedWith(RefusalCode.INCOMPATIBLE))
                 .hasMessageContaining("upgrade all nodes");
         assertThat(grant().isHeld()).as("a mutex").isTrue();
     }

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -122,9 +124,7 @@ class RecallTest extends CachingClient {
     void aThreadDoesNotWaitForItselfInASet() {
         assertThatThrownBy(() -> thread.run(() -> lock.run(client.lockSet("a", "k")::lock)))
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.ALREADY_HELD));
+                .satisfies(refusedWith(RefusalCode.ALREADY_HELD));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,8 +154,6 @@ class RefusedWaitTest extends SimulatedClient {
         assertThatThrownBy(() -> thread.finishNow(waiter))
                 .cause()
                 .hasMessageContaining("\"import\" was deleted")
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.CANCELLED));
+                .satisfies(refusedWith(RefusalCode.CANCELLED));
     }
 }

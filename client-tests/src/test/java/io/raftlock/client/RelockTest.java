@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,12 +66,7 @@ class RelockTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(595));
         assertThat(thread.call(lock::isHeldByCurrentThread)).isFalse();
         assertThat(server.isHeldBy(session(), "k")).isTrue();
-        FutureTask<Void> again =
-                thread.start(
-                        () -> {
-                            lock.lock();
-                            return null;
-                        });
+        FutureTask<Void> again = thread.begin(() -> lock.lock());
         loop.advance(Duration.ofSeconds(10));
         assertThat(again).isNotDone();
         server.strangerUnlocks("k");
@@ -127,9 +124,7 @@ class RelockTest extends SimulatedClient {
         assertThatThrownBy(() -> thread.run(named(wanted)::lock))
                 .cause()
                 .hasMessage("this thread already holds the " + message)
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.ALREADY_HELD));
+                .satisfies(refusedWith(RefusalCode.ALREADY_HELD));
         assertThat(cluster.count(Request.Acquire.class)).isOne();
         thread.run(named(held)::unlock);
         thread.run(named(wanted)::lock);

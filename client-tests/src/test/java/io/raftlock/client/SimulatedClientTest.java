@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.refusedWith;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
@@ -114,9 +116,7 @@ class SimulatedClientTest extends SimulatedClient {
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
         assertThat(failureOf(future))
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.QUEUE_FULL))
+                .satisfies(refusedWith(RefusalCode.QUEUE_FULL))
                 .hasMessageContaining("1000 wait");
     }
 
@@ -127,12 +127,7 @@ class SimulatedClientTest extends SimulatedClient {
                 new Response.Refused(ErrorCode.TOO_MANY_SESSIONS, "full"));
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(Duration.ofSeconds(1));
-        assertThat(failureOf(future))
-                .isInstanceOfSatisfying(
-                        LockRefusedException.class,
-                        refused ->
-                                assertThat(refused.code())
-                                        .isEqualTo(RefusalCode.TOO_MANY_SESSIONS));
+        assertThat(failureOf(future)).satisfies(refusedWith(RefusalCode.TOO_MANY_SESSIONS));
         cluster.answersInstead = request -> null;
         assertThat(grant().isHeld()).isTrue();
     }

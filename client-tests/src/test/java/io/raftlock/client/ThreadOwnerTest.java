@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -99,10 +101,7 @@ class ThreadOwnerTest extends ThreadedClient {
         assertThat(lock.fencingToken()).isGreaterThan(first);
         lock.unlock();
         assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
-        assertThatThrownBy(lock::unlock)
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.SESSION_EXPIRED));
+        assertThatThrownBy(lock::unlock).satisfies(lostBy(LossReason.SESSION_EXPIRED));
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(lock::unlock).isExactlyInstanceOf(IllegalMonitorStateException.class);
     }

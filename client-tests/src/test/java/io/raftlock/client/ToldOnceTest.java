@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,9 +53,7 @@ class ToldOnceTest extends SimulatedClient {
     private void assertLost(Callable<?> call) {
         assertThatThrownBy(() -> thread.call(call))
                 .cause()
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.SESSION_EXPIRED));
+                .satisfies(lostBy(LossReason.SESSION_EXPIRED));
     }
 
     private void assertUnlockIsLost() {

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,10 +183,7 @@ class UnlockTest extends SimulatedClient {
         server.strangerLocks("k");
         CompletableFuture<Void> released = grant.releaseAsync();
         loop.advance(ROUND_TRIP);
-        assertThat(failureOf(released))
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(LossReason.NO_LONGER_HELD));
+        assertThat(failureOf(released)).satisfies(lostBy(LossReason.NO_LONGER_HELD));
         assertThat(server.isHeld("k")).as("by the stranger").isTrue();
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import static io.raftlock.client.Failures.lostBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,11 +54,7 @@ class UpgradeAfterLossTest extends SimulatedClient {
     }
 
     private void assertLost(FutureTask<?> call, LossReason reason) {
-        assertThatThrownBy(() -> thread.finishNow(call))
-                .cause()
-                .isInstanceOfSatisfying(
-                        LockLostException.class,
-                        lost -> assertThat(lost.reason()).isEqualTo(reason));
+        assertThatThrownBy(() -> thread.finishNow(call)).cause().satisfies(lostBy(reason));
     }
 
     @ParameterizedTest

@@ -1,9 +1,10 @@
 package io.raftlock.cli;
 
+import static io.raftlock.server.TestNodes.start;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.raftlock.client.DetachedHold;
 import io.raftlock.client.RaftLockClient;
@@ -15,21 +16,16 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import picocli.CommandLine;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +35,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The commands {@code backup}, {@code restore} and {@code recover}. */
@@ -48,8 +43,7 @@ class BackupCommandsTest {
 
     @TempDir private Path folder;
 
-    private StringWriter out = new StringWriter();
-    private StringWriter err = new StringWriter();
+    private CapturedProgram program = new CapturedProgram();
     private List<Integer> ports = List.of();
 
     @BeforeEach
@@ -69,37 +63,36 @@ class BackupCommandsTest {
         try (RaftLockServer node = start(config)) {
             assertThat(node).isNotNull();
             assertThat(run("backup", backup.toString(), "--config", config.toString()))
-                    .as(err.toString())
+                    .as(program.err())
                     .isZero();
-            assertThat(out.toString())
+            assertThat(program.out())
                     .startsWith(backup + ": cluster locks at 2")
                     .contains(" 0 sessions, 0 locks, ");
             assertThat(run("backup", backup.toString(), "--config", config.toString()))
                     .isEqualTo(2);
-            assertThat(err.toString()).contains("replace it with --force");
+            assertThat(program.err()).contains("replace it with --force");
             assertThat(run("backup", "--force", backup.toString(), "--config", config.toString()))
                     .isZero();
             assertThat(run("recover", "--yes", "--config", config.toString())).isEqualTo(2);
-            assertThat(err.toString()).contains("is in use by another process");
+            assertThat(program.err()).contains("is in use by another process");
         }
         assertThat(folder.resolve("locks.backup.part")).doesNotExist();
 
         assertThat(run("restore", backup.toString(), "--config", config.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("has the data of a node: use \"raft-lock recover\"");
+        assertThat(program.err()).contains("has the data of a node: use \"raft-lock recover\"");
 
         Path second = config("second", "n1");
         assertThat(run("restore", backup.toString(), "--config", second.toString()))
-                .as(err.toString())
+                .as(program.err())
                 .isZero();
-        assertThat(out.toString())
-                .contains("Node n1 can start now", "sessions 10s after the start");
+        assertThat(program.out()).contains("Node n1 can start now", "sessions 10s after the start");
         requireLeads(second);
 
         assertThat(recover(second, "no")).isEqualTo(2);
-        assertThat(err.toString()).contains("nothing was changed");
+        assertThat(program.err()).contains("nothing was changed");
         requireLeads(second);
         assertThat(recover(second, "locks")).isZero();
-        assertThat(out.toString())
+        assertThat(program.out())
                 .contains("state       0 sessions, 0 locks held")
                 .contains("the data of before is in " + folder.resolve("second/replaced-1"));
         requireLeads(second);
@@ -114,10 +107,10 @@ class BackupCommandsTest {
                 RaftLockClient client = client()) {
             detached = client.lock("doc").acquire().detach(Duration.ofHours(8));
             assertThat(run("users", "add", "anyone", "--config", config.toString()))
-                    .as(err.toString())
+                    .as(program.err())
                     .isZero();
             assertThat(run("users", "grant", "anyone", "acquire", "--config", config.toString()))
-                    .as(err.toString())
+                    .as(program.err())
                     .isZero();
             PrintStream terminal = System.out;
             System.setOut(new PrintStream(piped, true, StandardCharsets.UTF_8));
@@ -126,26 +119,26 @@ class BackupCommandsTest {
             } finally {
                 System.setOut(terminal);
             }
-            assertThat(out.toString()).isEmpty();
-            assertThat(err.toString()).contains(piped.size() + " bytes");
+            assertThat(program.out()).isEmpty();
+            assertThat(program.err()).contains(piped.size() + " bytes");
         }
         byte[] backup = piped.toByteArray();
 
         assertThat(runWithInput(Arrays.copyOf(backup, backup.length - 1), "inspect", "-"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("the standard input is cut short");
+        assertThat(program.err()).contains("the standard input is cut short");
         assertThat(runWithInput(new byte[0], "inspect", "-")).isEqualTo(2);
-        assertThat(err.toString()).contains("the standard input is empty");
+        assertThat(program.err()).contains("the standard input is empty");
         assertThat(runWithInput(backup, "inspect", "-", "--json")).isZero();
-        JsonNode restores = new ObjectMapper().readTree(out.toString()).get("restores");
+        JsonNode restores = program.json().get("restores");
         assertThat(restores.at("/reservations/0/name").asText()).isEqualTo("doc");
         assertThat(restores.at("/users/0").asText()).isEqualTo("anyone");
 
         Path second = config("second", "n1");
         assertThat(runWithInput(backup, "restore", "-", "--config", second.toString()))
-                .as(err.toString())
+                .as(program.err())
                 .isZero();
-        assertThat(out.toString())
+        assertThat(program.out())
                 .containsSubsequence(
                         "0 locks become free",
                         "\"anyone\"",
@@ -166,7 +159,7 @@ class BackupCommandsTest {
         for (Path target : List.of(link, folder)) {
             assertThat(run("backup", "--force", target.toString(), "--config", config.toString()))
                     .isEqualTo(2);
-            assertThat(err.toString()).contains("which a backup never replaces");
+            assertThat(program.err()).contains("which a backup never replaces");
         }
         assertThat(link).isSymbolicLink();
     }
@@ -200,7 +193,7 @@ class BackupCommandsTest {
         try (RaftLockServer node = start(config)) {
             assertThat(node).isNotNull();
             assertThat(run("status", "--wait", "30s", "--config", config.toString()))
-                    .as(out.toString())
+                    .as(program.out())
                     .isZero();
         }
     }
@@ -210,13 +203,13 @@ class BackupCommandsTest {
         Path config = config("data", "n1");
         Path file = Files.writeString(folder.resolve("notes.txt"), "these are just some notes");
         assertThat(run("restore", file.toString(), "--config", config.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("notes.txt is not a backup of raft-lock");
+        assertThat(program.err()).contains("notes.txt is not a backup of raft-lock");
         assertThat(run("restore", folder + "/none", "--config", config.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("none cannot be read");
+        assertThat(program.err()).contains("none cannot be read");
         assertThat(run("recover", "--config", config.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("has no data to recover");
+        assertThat(program.err()).contains("has no data to recover");
         assertThat(run("recover", "--above", "-5", "--config", config.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("expected a token from 0 to");
+        assertThat(program.err()).contains("expected a token from 0 to");
     }
 
     @Test
@@ -246,10 +239,10 @@ class BackupCommandsTest {
                     Files.readString(config)
                             .replace("127.0.0.1:" + ports.get(1), leader.address()));
             assertThat(run("backup", "--force", backup.toString(), "--config", config.toString()))
-                    .as(err.toString())
+                    .as(program.err())
                     .isZero();
         }
-        assertThat(err.toString()).contains("starting again");
+        assertThat(program.err()).contains("starting again");
         assertThat(backup).hasBinaryContent(content);
         assertThat(asked.get(0)).isEqualTo(new Request.ReadBackup(SECRET, 0, 0));
         assertThat(asked.get(1)).isEqualTo(new Request.ReadBackup(SECRET, 7, 50));
@@ -264,14 +257,6 @@ class BackupCommandsTest {
         int end = (int) Math.min(content.length, offset + 50);
         return new Response.BackupPart(
                 7, content.length, new Bytes(Arrays.copyOfRange(content, (int) offset, end)));
-    }
-
-    private static RaftLockServer start(Path config) throws Exception {
-        return RaftLockServer.start(
-                ConfigLoader.load(config),
-                (what, cause) -> {
-                    throw new AssertionError(what, cause);
-                });
     }
 
     private Path config(String data, String nodeId) throws IOException {
@@ -290,11 +275,7 @@ class BackupCommandsTest {
     }
 
     private int run(String... args) {
-        out = new StringWriter();
-        err = new StringWriter();
-        CommandLine main = Main.commandLine(Map.of());
-        main.setOut(new PrintWriter(out, true));
-        main.setErr(new PrintWriter(err, true));
-        return main.execute(args);
+        program = new CapturedProgram();
+        return program.run(args);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.Credentials;
 import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.TestNodes;
 import io.raftlock.server.config.ConfigLoader;
 
 import org.junit.jupiter.api.AfterAll;
@@ -53,12 +54,7 @@ class CredentialVariablesTest {
                         tls: {certificate: n1.pem, key: n1.key, authority: ca.pem}
                         """
                                 .formatted(TestPorts.unusedAddress(), address));
-        node =
-                RaftLockServer.start(
-                        ConfigLoader.load(config),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
-                        });
+        node = TestNodes.start(config);
         administer("status --wait 60s");
         secret = administer("users add app");
         administer("users grant app acquire app/");

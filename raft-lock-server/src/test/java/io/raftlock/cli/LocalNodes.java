@@ -4,21 +4,16 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.TestNodes;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** A cluster of real nodes in this process. */
 final class LocalNodes implements AutoCloseable {
-    private final List<RaftLockServer> nodes = new ArrayList<>();
+    private final List<RaftLockServer> nodes;
     private final List<String> addresses;
 
     /** Starts a node at each client address. */
@@ -31,7 +26,7 @@ final class LocalNodes implements AutoCloseable {
      */
     LocalNodes(Path folder, List<String> addresses, List<String> advertised) throws Exception {
         this.addresses = addresses;
-        List<Callable<RaftLockServer>> starts = new ArrayList<>();
+        List<Path> configs = new ArrayList<>();
         StringBuilder members = new StringBuilder("members:\n");
         for (int at = 0; at < addresses.size(); at++) {
             members.append(
@@ -43,28 +38,12 @@ final class LocalNodes implements AutoCloseable {
             String own =
                     "node-id: %s\ndata-dir: %s\nclient-address: %s\n"
                             .formatted(id, folder.resolve(id), addresses.get(at));
-            Path file =
+            configs.add(
                     Files.writeString(
                             folder.resolve(id + ".yaml"),
-                            own + "admin-secret: only for tests\n" + members);
-            starts.add(
-                    () ->
-                            RaftLockServer.start(
-                                    ConfigLoader.load(file),
-                                    (what, cause) -> {
-                                        throw new AssertionError(what, cause);
-                                    }));
+                            own + "admin-secret: only for tests\n" + members));
         }
-        // Each start waits for the others.
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Future<RaftLockServer> started :
-                    threads.invokeAll(starts, Patience.SECONDS, TimeUnit.SECONDS)) {
-                nodes.add(started.get());
-            }
-        } finally {
-            threads.shutdown();
-        }
+        nodes = TestNodes.startTogether(configs);
         Await.until("a leader", Patience.LONG, () -> operator().run("sessions") == 0);
     }
 

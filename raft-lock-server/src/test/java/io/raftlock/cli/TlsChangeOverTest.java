@@ -7,7 +7,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.TestNodes;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** A running cluster changes over from no TLS to TLS alone, with the commands of operators. */
 class TlsChangeOverTest {
@@ -49,14 +48,11 @@ class TlsChangeOverTest {
             raftTaps.add(new WireTap(raftPorts.get(at), BEHIND_TAP));
             clientTaps.add(new WireTap(clientPorts.get(at), BEHIND_TAP));
         }
-        List<CompletableFuture<RaftLockServer>> starting = new ArrayList<>();
+        List<Path> configs = new ArrayList<>();
         for (int at = 0; at < NODES; at++) {
-            Path config = config(at, "");
-            starting.add(
-                    CompletableFuture.supplyAsync(
-                            () -> start(config), task -> new Thread(task).start()));
+            configs.add(config(at, ""));
         }
-        starting.forEach(node -> nodes.add(node.join()));
+        nodes.addAll(TestNodes.startTogether(configs));
     }
 
     @AfterEach
@@ -91,18 +87,6 @@ class TlsChangeOverTest {
         return Files.writeString(folder.resolve("n" + (at + 1) + ".yaml"), yaml + tls);
     }
 
-    private static RaftLockServer start(Path config) {
-        try {
-            return RaftLockServer.start(
-                    ConfigLoader.load(config),
-                    (what, cause) -> {
-                        throw new AssertionError(what, cause);
-                    });
-        } catch (Exception cannotStart) {
-            throw new AssertionError(cannotStart);
-        }
-    }
-
     /** Restarts one node after the other, as the runbook says. */
     private void restartAllWith(String mode) throws IOException {
         for (int at = 0; at < NODES; at++) {
@@ -119,7 +103,7 @@ class TlsChangeOverTest {
                               mode: %s
                             """
                                     .formatted(id, id, mode));
-            nodes.set(at, start(config));
+            nodes.set(at, TestNodes.start(config));
             run("check", id, "--config", config.toString(), "--wait", "120s");
         }
     }

@@ -7,8 +7,6 @@ import io.raftlock.client.Credentials;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,32 +25,13 @@ class UsersCommandTest {
     private CapturedProgram program = new CapturedProgram();
     private String address;
     private Path config;
-    private RaftLockServer node;
+    private LocalNodes node;
 
     @BeforeEach
     void startNode() throws Exception {
         address = TestPorts.unusedAddress();
-        config =
-                Files.writeString(
-                        folder.resolve("node.yaml"),
-                        """
-                        node-id: n1
-                        data-dir: %s
-                        admin-secret: only for tests
-                        members:
-                          - {id: n1, raft: "%s", client: "%s"}
-                        """
-                                .formatted(
-                                        folder.resolve("data"),
-                                        TestPorts.unusedAddress(),
-                                        address));
-        node =
-                RaftLockServer.start(
-                        ConfigLoader.load(config),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
-                        });
-        assertThat(program.run("status", "--wait", "60s", "--config", config.toString())).isZero();
+        node = new LocalNodes(folder, List.of(address));
+        config = folder.resolve("n1.yaml");
     }
 
     @AfterEach

@@ -4,6 +4,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.TestNodes;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.ServerConfig;
 
@@ -13,13 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** Nodes in this process, each with the HTTP API. They are counted from 0, and named from n1. */
 public final class ApiCluster implements AutoCloseable {
     public static final String ADMIN_SECRET = "secret-of-the-test";
 
+    private final List<Path> files = new ArrayList<>();
     private final List<ServerConfig> configs = new ArrayList<>();
     private final Map<Integer, RaftLockServer> running = new TreeMap<>();
 
@@ -46,36 +46,17 @@ public final class ApiCluster implements AutoCloseable {
                     admin-secret: %s
                     """
                             .formatted(id, id, ports.next(), ports.next(), ADMIN_SECRET);
-            configs.add(
-                    ConfigLoader.load(
-                            Files.writeString(
-                                    folder.resolve("n" + id + ".yaml"), own + members + more)));
+            files.add(Files.writeString(folder.resolve("n" + id + ".yaml"), own + members + more));
+            configs.add(ConfigLoader.load(files.get(id - 1)));
         }
-        Executor threads = task -> new Thread(task).start();
-        List<CompletableFuture<RaftLockServer>> starts =
-                configs.stream()
-                        .map(config -> CompletableFuture.supplyAsync(() -> start(config), threads))
-                        .toList();
-        starts.forEach(start -> running.put(running.size(), start.join()));
+        TestNodes.startTogether(files).forEach(node -> running.put(running.size(), node));
         leader();
-    }
-
-    private static RaftLockServer start(ServerConfig config) {
-        try {
-            return RaftLockServer.start(
-                    config,
-                    (what, cause) -> {
-                        throw new AssertionError(what, cause);
-                    });
-        } catch (Exception failure) {
-            throw new AssertionError(failure);
-        }
     }
 
     /** Starts the nodes that were stopped. */
     public void heal() {
         for (int node = 0; node < configs.size(); node++) {
-            running.computeIfAbsent(node, stopped -> start(configs.get(stopped)));
+            running.computeIfAbsent(node, stopped -> TestNodes.start(files.get(stopped)));
         }
         leader();
     }

@@ -60,6 +60,20 @@ class ChangedRulesTest {
     }
 
     @Test
+    void inTheOldFormatAnUpgradeWithoutItsReadHoldGoesToTheBackOfTheQueue() {
+        begin(OLD);
+        Request.Acquire otherRead = b.acquire("rw", 1, LockMode.READ);
+        Request.Acquire read = a.acquire("rw", 1, LockMode.READ);
+        Request.Acquire write = b.acquire("rw", 2, LockMode.WRITE);
+        Request.Acquire upgrade = a.acquire("rw", 1, LockMode.WRITE);
+        List.of(otherRead, read, write, upgrade).forEach(log::apply);
+        log.apply(a.release("rw", log.token(read)));
+        log.apply(b.release("rw", log.token(otherRead)));
+        assertThat(log.holds(write)).isTrue();
+        assertThat(log.waits(upgrade)).isTrue();
+    }
+
+    @Test
     void anOwnerNeverGetsTheReadAndTheWriteLockWithOneToken() {
         begin(NEW);
         log.apply(b.acquire(true, new LockRequest(new LockName("rw"), 1, 100, "", LockMode.WRITE)));
@@ -126,16 +140,7 @@ class ChangedRulesTest {
     @ValueSource(ints = {OLD, NEW})
     void theMinimumHoldSurvivesDetachAndTakeUp(int format) {
         begin(format);
-        log.apply(
-                a.acquire(
-                        true,
-                        new LockRequest(
-                                new LockName("m"),
-                                1,
-                                0,
-                                "",
-                                LockMode.MUTEX,
-                                AcquireTerms.of(9_000, List.of(), false))));
+        log.apply(a.holdAtLeast("m", 9_000));
         for (int round = 0; round < 2; round++) {
             long token = log.hold("m").token();
             log.applyEntry(

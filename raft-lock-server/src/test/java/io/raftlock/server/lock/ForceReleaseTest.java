@@ -2,7 +2,6 @@ package io.raftlock.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
@@ -12,8 +11,6 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 /** An operator takes a lock from its holder. */
 class ForceReleaseTest {
@@ -82,18 +79,7 @@ class ForceReleaseTest {
 
     @Test
     void aShortestHoldLeavesNoReservation() {
-        log.applyEntry(
-                Command.of(
-                        a.acquire(
-                                true,
-                                new LockRequest(
-                                        X,
-                                        1,
-                                        0,
-                                        "",
-                                        LockMode.MUTEX,
-                                        AcquireTerms.of(60_000, List.of(), false)))),
-                force(0, 0));
+        log.applyEntry(Command.of(a.holdAtLeast("x", 60_000)), force(0, 0));
         log.pass(1_000);
         assertThat(log.machine().holdCount()).isZero();
     }

@@ -2,11 +2,9 @@ package io.raftlock.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.format.Formats;
@@ -205,15 +203,7 @@ class StoredStateTest {
         log.applyEntry(
                 careless.countDown("l", 2, 1, 1_000),
                 other.resize("s", 2),
-                careless.acquire(
-                        true,
-                        new LockRequest(
-                                new LockName("r"),
-                                1,
-                                0,
-                                "",
-                                LockMode.MUTEX,
-                                AcquireTerms.of(3_000, List.of(), false))));
+                careless.holdAtLeast("r", 3_000));
         log.advanceMillis(400);
         log.apply(new Command.Stamp());
         Survivors survivors = new Survivors(log.snapshot());

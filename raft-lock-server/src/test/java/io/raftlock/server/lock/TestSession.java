@@ -61,6 +61,11 @@ final class TestSession {
                 new LockRequest(new LockName(name), owner, maxHoldMillis, "why"));
     }
 
+    Request.Acquire holdAtLeast(String name, long minHoldMillis) {
+        AcquireTerms terms = AcquireTerms.of(minHoldMillis, List.of(), false);
+        return acquire(true, new LockRequest(new LockName(name), 1, 0, "", LockMode.MUTEX, terms));
+    }
+
     /** Asks for a lock with all that can be said about it. */
     Request.Acquire acquire(boolean queue, LockRequest lock) {
         return new Request.Acquire(id, ++lastNumber, answeredUpTo, queue, lock);

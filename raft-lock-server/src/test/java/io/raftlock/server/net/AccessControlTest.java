@@ -1,11 +1,11 @@
 package io.raftlock.server.net;
 
 import static io.raftlock.server.net.FakeAdministration.ADMIN_SECRET;
+import static io.raftlock.server.net.TestLeader.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -16,7 +16,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.SessionSummary;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LogLines;
@@ -25,7 +24,6 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
-import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,24 +38,12 @@ class AccessControlTest {
     private static final Login BILLING = new Login("billing", "of billing");
     private static final LockName ORDERS = new LockName("orders/42");
 
-    private final FakeLog log = new FakeLog();
-    private final NodeClock clock = new NodeClock(System::nanoTime);
-    private final FrontEnd frontEnd =
-            new FrontEnd(
-                    new FakeFacts(),
-                    new FakeAdministration(),
-                    log,
-                    clock,
-                    new ConnectedSessions(clock),
-                    (session, reply) -> reply.alive(),
-                    Long.MAX_VALUE);
-
-    private long secrets;
+    private final TestLeader leader = new TestLeader(Snapshot.RECALLS_FORMAT, Long.MAX_VALUE);
+    private final FakeLog log = leader.log;
+    private final FrontEnd frontEnd = leader.frontEnd;
 
     @BeforeEach
     void addUsers() {
-        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
-        log.apply(new Command.RaiseFormat(Snapshot.RECALLS_FORMAT));
         change(new UserChange.Add("ops", Login.hash(OPS.secret())));
         change(new UserChange.Add("billing", Login.hash(BILLING.secret())));
         change(new UserChange.Grant("billing", new Right(Right.Action.ACQUIRE, "orders/")));
@@ -68,18 +54,7 @@ class AccessControlTest {
     }
 
     private TestClient connect(@Nullable Login login) {
-        TestClient client = new TestClient(frontEnd);
-        assertThat(client.ask(new Request.Hello(1, 2, login))).isInstanceOf(Response.Welcome.class);
-        return client;
-    }
-
-    private Request opening() {
-        return new Request.OpenSession(
-                new SessionSecret(3, ++secrets), 10_000, new ClientMetadata("", "", 0));
-    }
-
-    private SessionId open(TestClient client) {
-        return ((Response.SessionOpened) client.ask(opening())).session();
+        return leader.connect(2, login);
     }
 
     private static Request acquire(SessionId session, long number, String name) {
@@ -109,14 +84,14 @@ class AccessControlTest {
         TestClient stranger = TestClient.greeted(frontEnd);
         String why = "the cluster serves only its users: give the client credentials";
         assertThat(stranger.ask(new Request.Status())).isInstanceOf(Response.NodeStatus.class);
-        assertDenied(stranger.ask(opening()), why);
+        assertDenied(stranger.ask(leader.opening()), why);
         assertDenied(stranger.ask(new Request.Describe(ORDERS)), why);
     }
 
     @Test
     void aUserAcquiresAndInspectsTheLocksItMay() {
         TestClient billing = connect(BILLING);
-        SessionId session = open(billing);
+        SessionId session = leader.open(billing).session();
         billing.send(0, 50, acquire(session, 1, "orders/42"));
         assertThat(billing.push()).isInstanceOf(Response.Granted.class);
         assertThat(billing.ask(new Request.Describe(ORDERS))).isInstanceOf(Response.LockHeld.class);
@@ -147,12 +122,12 @@ class AccessControlTest {
     @Test
     void aUserThatIsRemovedLosesItsSessionAndIsToldWhyItGetsNoOther() {
         TestClient billing = connect(BILLING);
-        SessionId session = open(billing);
+        SessionId session = leader.open(billing).session();
         change(new UserChange.Remove("billing"));
         assertThat(billing.push()).isInstanceOf(Response.SessionEnded.class);
-        assertThat(((Response.Refused) billing.ask(acquire(session, 1, "orders/42"))).code())
+        assertThat(code(billing.ask(acquire(session, 1, "orders/42"))))
                 .isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(((Response.Refused) billing.ask(opening())).message())
+        assertThat(((Response.Refused) billing.ask(leader.opening())).message())
                 .contains("there is no user \"billing\" with this secret");
     }
 
@@ -196,7 +171,7 @@ class AccessControlTest {
             stranger.ask(new Request.ChangeUser(ADMIN_SECRET, new UserChange.Add("stock", "")));
             assertThat(lines.lines().get(1)).startsWith("admin-secret from ");
             for (int request = 0; request < 3 * AuditLog.MAX_LINES; request++) {
-                stranger.ask(opening());
+                stranger.ask(leader.opening());
             }
             assertThat(lines.lines()).hasSize(2 + AuditLog.MAX_LINES);
             assertThat(lines.lines().get(2)).startsWith("denied anyone from ");
@@ -207,8 +182,8 @@ class AccessControlTest {
     void listsHaveOnlyWhatTheCallerMayInspect() {
         TestClient ops = connect(OPS);
         TestClient billing = connect(BILLING);
-        ops.ask(acquire(open(ops), 1, "stock/7"));
-        billing.ask(acquire(open(billing), 1, "orders/42"));
+        ops.ask(acquire(leader.open(ops).session(), 1, "stock/7"));
+        billing.ask(acquire(leader.open(billing).session(), 1, "orders/42"));
         assertThat(((Response.Locks) billing.ask(new Request.ListLocks("", "", "", 9))).locks())
                 .extracting(LockSummary::name)
                 .containsExactly(ORDERS);
@@ -236,7 +211,7 @@ class AccessControlTest {
     @Test
     void freeingALockTakesThatRightAndEndingASessionAnAdministrator() {
         TestClient billing = connect(BILLING);
-        SessionId session = open(billing);
+        SessionId session = leader.open(billing).session();
         billing.ask(acquire(session, 1, "orders/42"));
         Request force = new Request.ForceRelease("", ORDERS, 0, 0, "");
         Request end = new Request.EndSession("", session, "");
@@ -254,7 +229,7 @@ class AccessControlTest {
         AcquireTerms withStock = AcquireTerms.of(0, List.of(new LockName("stock")), false);
         ops.ask(
                 new Request.Acquire(
-                        open(ops),
+                        leader.open(ops).session(),
                         1,
                         0,
                         false,

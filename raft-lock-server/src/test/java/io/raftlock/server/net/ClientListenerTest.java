@@ -26,7 +26,7 @@ class ClientListenerTest {
 
     @BeforeEach
     void open() {
-        listener.open(TestClient.idleNode());
+        listener.open(new TestLeader().frontEnd);
     }
 
     @AfterEach

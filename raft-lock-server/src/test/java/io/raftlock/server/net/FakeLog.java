@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
@@ -57,6 +58,10 @@ final class FakeLog implements ReplicatedLog {
     void pass(long millis) {
         clockMillis += millis;
         machine.overdueHolds(clockMillis, 100).forEach(this::apply);
+    }
+
+    void apply(Request.Numbered request) {
+        apply(Command.of(request));
     }
 
     void apply(Command command) {

@@ -1,5 +1,7 @@
 package io.raftlock.server.net;
 
+import static io.raftlock.server.net.TestLeader.code;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -17,7 +19,6 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.KeepAliveReply;
-import io.raftlock.server.session.NodeClock;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,23 +32,14 @@ import java.util.List;
 class FrontEndTest {
     private static final LockName ORDERS = new LockName("orders/42");
 
-    private final FakeLog log = new FakeLog();
-    private final NodeClock clock = new NodeClock(System::nanoTime);
-    private final ConnectedSessions sessions = new ConnectedSessions(clock);
+    private final TestLeader leader = new TestLeader();
+    private final FakeLog log = leader.log;
+    private final FrontEnd frontEnd = leader.frontEnd;
     private final List<KeepAliveReply> keepAlives = new ArrayList<>();
-    private final FrontEnd frontEnd =
-            new FrontEnd(
-                    new FakeFacts(),
-                    (request, answer) -> {},
-                    log,
-                    clock,
-                    sessions,
-                    (session, reply) -> keepAlives.add(reply),
-                    Long.MAX_VALUE);
 
     @BeforeEach
-    void passNoticesOn() {
-        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
+    void collectKeepAlives() {
+        leader.keepAlives = keepAlives::add;
     }
 
     @Test
@@ -100,7 +92,7 @@ class FrontEndTest {
 
     @Test
     void anotherLockGroupIsRefused() {
-        assertThat(refusal(TestClient.greeted(frontEnd).ask(7, new Request.Status())))
+        assertThat(code(TestClient.greeted(frontEnd).ask(7, new Request.Status())))
                 .isEqualTo(ErrorCode.MALFORMED);
     }
 
@@ -121,7 +113,7 @@ class FrontEndTest {
     @Test
     void aTtlOutOfTheBoundsOfTheNodeIsRefusedBeforeItIsProposed() {
         log.answerWith(new Verdict.Unknown("must not be asked"));
-        assertThat(refusal(TestClient.greeted(frontEnd).ask(open(1, 60_001))))
+        assertThat(code(TestClient.greeted(frontEnd).ask(open(1, 60_001))))
                 .isEqualTo(ErrorCode.INVALID_TTL);
     }
 
@@ -225,8 +217,8 @@ class FrontEndTest {
     void aRequestOnAConnectionThatIsNotAttachedIsRefused() {
         SessionId session = openSession(TestClient.greeted(frontEnd), 1);
         TestClient stranger = TestClient.greeted(frontEnd);
-        assertThat(refusal(stranger.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.DENIED);
-        assertThat(refusal(stranger.ask(new Request.KeepAlive(session, List.of()))))
+        assertThat(code(stranger.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.DENIED);
+        assertThat(code(stranger.ask(new Request.KeepAlive(session, List.of()))))
                 .isEqualTo(ErrorCode.DENIED);
     }
 
@@ -234,7 +226,7 @@ class FrontEndTest {
     void attachNeedsTheSecretOfTheSession() {
         SessionId session = openSession(TestClient.greeted(frontEnd), 1);
         TestClient other = TestClient.greeted(frontEnd);
-        assertThat(refusal(other.ask(new Request.Attach(session, new SessionSecret(9, 9)))))
+        assertThat(code(other.ask(new Request.Attach(session, new SessionSecret(9, 9)))))
                 .isEqualTo(ErrorCode.DENIED);
         assertThat(other.ask(new Request.Attach(session, secret(1))))
                 .isEqualTo(new Response.Attached(session));
@@ -250,7 +242,7 @@ class FrontEndTest {
         assertThat(client.push()).isEqualTo(new Response.NotLeader(""));
         client.send(0, 78, new Request.Attach(new SessionId(4711), secret(1)));
         keepAlives.get(1).expired();
-        assertThat(refusal(client.push())).isEqualTo(ErrorCode.SESSION_EXPIRED);
+        assertThat(code(client.push())).isEqualTo(ErrorCode.SESSION_EXPIRED);
     }
 
     @Test
@@ -278,8 +270,7 @@ class FrontEndTest {
         SessionId session = openSession(client, 1);
         Response.Granted held = (Response.Granted) client.ask(acquire(session, 1, true));
         int most = ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE;
-        assertThat(refusal(client.ask(keepAlive(session, most + 1))))
-                .isEqualTo(ErrorCode.MALFORMED);
+        assertThat(code(client.ask(keepAlive(session, most + 1)))).isEqualTo(ErrorCode.MALFORMED);
         assertThat(keepAlives).isEmpty();
 
         client.send(0, 50, keepAlive(session, most));
@@ -298,11 +289,11 @@ class FrontEndTest {
     void aSessionThatEndsIsToldAndForgotten() {
         TestClient client = TestClient.greeted(frontEnd);
         SessionId session = openSession(client, 1);
-        assertThat(sessions.lastHeardNanos(session)).isPresent();
+        assertThat(leader.sessions.lastHeardNanos(session)).isPresent();
         log.apply(new Command.ExpireSession(session, session.value()));
         assertThat(client.push())
                 .isEqualTo(new Response.SessionEnded(session, EndReason.SESSION_EXPIRED));
-        assertThat(sessions.lastHeardNanos(session)).isEmpty();
+        assertThat(leader.sessions.lastHeardNanos(session)).isEmpty();
     }
 
     @Test
@@ -327,9 +318,9 @@ class FrontEndTest {
         log.setLeadership(new Leadership("FOLLOWER", 2, false, "n2"));
         frontEnd.leaderStopped();
         assertThat(client.push()).isEqualTo(new Response.NotLeader("127.0.0.1:7402"));
-        assertThat(sessions.lastHeardNanos(session)).isEmpty();
+        assertThat(leader.sessions.lastHeardNanos(session)).isEmpty();
         log.setLeadership(new Leadership("LEADER", 3, true, "n1"));
-        assertThat(refusal(client.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.DENIED);
+        assertThat(code(client.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.DENIED);
     }
 
     @Test
@@ -357,7 +348,7 @@ class FrontEndTest {
         assertThat(client.ask(acquire(session, 1, true))).isEqualTo(new Response.NotLeader(""));
         log.answerWith(new Verdict.Busy());
         assertThat(client.refusedBusy()).isZero();
-        assertThat(refusal(client.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.BUSY);
+        assertThat(code(client.ask(acquire(session, 1, true)))).isEqualTo(ErrorCode.BUSY);
         assertThat(client.refusedBusy()).isEqualTo(1);
         log.answerWith(null);
         assertThat(client.ask(acquire(session, 1, true))).isInstanceOf(Response.Granted.class);
@@ -376,7 +367,7 @@ class FrontEndTest {
         }
         assertThat(client.push()).isNull();
         client.send(0, 1, new Request.KeepAlive(session, List.of()));
-        assertThat(refusal(client.push())).isEqualTo(ErrorCode.BUSY);
+        assertThat(code(client.push())).isEqualTo(ErrorCode.BUSY);
         assertThat(client.refusedBusy()).isEqualTo(1);
         keepAlives.forEach(KeepAliveReply::alive);
         assertThat(client.push()).isInstanceOf(Response.KeptAlive.class);
@@ -387,9 +378,9 @@ class FrontEndTest {
         TestClient client = TestClient.greeted(frontEnd);
         SessionId session = openSession(client, 1);
         client.close();
-        assertThat(sessions.lastHeardNanos(session)).isPresent();
+        assertThat(leader.sessions.lastHeardNanos(session)).isPresent();
         log.apply(new Command.ExpireSession(session, session.value()));
-        assertThat(sessions.lastHeardNanos(session)).isEmpty();
+        assertThat(leader.sessions.lastHeardNanos(session)).isEmpty();
     }
 
     private static SessionId openSession(TestClient client, long secret) {
@@ -408,9 +399,5 @@ class FrontEndTest {
     private static Request acquire(SessionId session, long number, boolean queue) {
         return new Request.Acquire(
                 session, number, number - 1, queue, new LockRequest(ORDERS, 1, 0, ""));
-    }
-
-    private static ErrorCode refusal(Response response) {
-        return ((Response.Refused) response).code();
     }
 }

@@ -13,7 +13,7 @@ import java.time.Duration;
 
 /** How long a node waits for the first request on a connection, and for later ones. */
 class HelloTimeTest {
-    private final FrontEnd frontEnd = TestClient.idleNode();
+    private final FrontEnd frontEnd = new TestLeader().frontEnd;
 
     @Test
     void aSilentConnectionIsClosedAfterTenSeconds() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a node does with optional fields that it does not know. */
 class OptionalFieldsTest {
-    private final TestClient client = new TestClient(TestClient.idleNode());
+    private final TestClient client = new TestClient(new TestLeader().frontEnd);
 
     /** Sends the request with bytes after its fields. */
     private void send(Request request, int... extra) {

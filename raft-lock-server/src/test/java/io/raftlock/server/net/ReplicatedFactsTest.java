@@ -18,12 +18,10 @@ import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.session.KeepAliveReply;
-import io.raftlock.server.session.NodeClock;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** What clients are told of the cluster itself: its members, and that it was restored. */
@@ -34,21 +32,8 @@ class ReplicatedFactsTest {
             new Request.OpenSession(
                     new SessionSecret(0, 1), 5_000, new ClientMetadata("test", "localhost", 1));
 
-    private final NodeClock clock = new NodeClock(System::nanoTime);
-
-    /** What happens to keep-alives: by default, their sessions are alive. */
-    private Consumer<KeepAliveReply> keepAlives = KeepAliveReply::alive;
-
-    private TestClient clientOf(FakeLog log) {
-        return TestClient.greeted(
-                new FrontEnd(
-                        new FakeFacts(),
-                        (request, answer) -> {},
-                        log,
-                        clock,
-                        new ConnectedSessions(clock),
-                        (session, reply) -> keepAlives.accept(reply),
-                        Long.MAX_VALUE));
+    private static TestClient clientOf(FakeLog log) {
+        return new TestLeader(log).connect(1);
     }
 
     private static MemberRecord member(int number) {
@@ -116,9 +101,10 @@ class ReplicatedFactsTest {
     @Test
     void inTheGracePeriodAfterARestoreNoSessionIsOpened() {
         FakeLog log = restored(30_000);
-        clock.cluster().start(1, 17_500, System.nanoTime());
-        clock.cluster().stop(System.nanoTime());
-        Response.Refused refused = (Response.Refused) clientOf(log).ask(OPEN);
+        TestLeader leader = new TestLeader(log);
+        leader.clock.cluster().start(1, 17_500, System.nanoTime());
+        leader.clock.cluster().stop(System.nanoTime());
+        Response.Refused refused = (Response.Refused) leader.connect(1).ask(OPEN);
         assertThat(refused.code()).isEqualTo(ErrorCode.BUSY);
         assertThat(refused.message()).contains("restored").contains("another 13 s");
         long appliedIndex = log.read(LockStateMachine::appliedIndex);
@@ -127,11 +113,14 @@ class ReplicatedFactsTest {
 
     @Test
     void whoAttachesToASessionFromBeforeARestoreIsToldSo() {
-        TestClient client = clientOf(restored(0));
-        keepAlives = KeepAliveReply::expired;
+        TestLeader leader = new TestLeader(restored(0));
+        TestClient client = leader.connect(1);
+        leader.keepAlives = KeepAliveReply::expired;
         assertThat(messageOf(client, EPOCH_BASE)).contains("restored");
         assertThat(messageOf(client, EPOCH_BASE + 1)).doesNotContain("restored");
-        assertThat(messageOf(clientOf(new FakeLog()), 1)).doesNotContain("restored");
+        TestLeader neverRestored = new TestLeader();
+        neverRestored.keepAlives = KeepAliveReply::expired;
+        assertThat(messageOf(neverRestored.connect(1), 1)).doesNotContain("restored");
     }
 
     private static String messageOf(TestClient client, long session) {

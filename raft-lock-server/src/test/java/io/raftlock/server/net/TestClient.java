@@ -10,7 +10,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.server.session.NodeClock;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,19 +25,6 @@ final class TestClient {
     private final Queue<ResponseFrame> received = new ArrayDeque<>();
     private long lastCall;
     private int refusedBusy;
-
-    /** Makes the front end of a node on which nothing happens. */
-    static FrontEnd idleNode() {
-        NodeClock clock = new NodeClock(System::nanoTime);
-        return new FrontEnd(
-                new FakeFacts(),
-                (request, answer) -> {},
-                new FakeLog(),
-                clock,
-                new ConnectedSessions(clock),
-                (session, reply) -> reply.unconfirmed(),
-                Long.MAX_VALUE);
-    }
 
     TestClient(FrontEnd frontEnd) {
         this.frontEnd = frontEnd;

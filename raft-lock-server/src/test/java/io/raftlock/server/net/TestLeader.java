@@ -13,20 +13,37 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.session.KeepAliveReply;
 import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /** The front end of a leader over a {@link FakeLog}, and clients with sessions at it. */
 final class TestLeader {
-    final FakeLog log = new FakeLog();
-    private final FrontEnd frontEnd;
+    final NodeClock clock = new NodeClock(System::nanoTime);
+    final FakeLog log;
+    final ConnectedSessions sessions;
+    final FrontEnd frontEnd;
+
+    /** What happens to keep-alives: by default, their sessions are alive. */
+    Consumer<KeepAliveReply> keepAlives = KeepAliveReply::alive;
+
+    /** The host that new sessions name. */
+    String host = "host";
+
     private long secrets;
 
     /** A connection with a session. */
     record Client(TestClient line, SessionId session, SessionSecret secret) {
         Response ask(Request request) {
             return line.ask(request);
+        }
+
+        Response.KeptAlive keepAlive() {
+            return (Response.KeptAlive) ask(new Request.KeepAlive(session, List.of()));
         }
 
         Request.Acquire acquiring(long number, String name, LockMode mode) {
@@ -53,19 +70,37 @@ final class TestLeader {
         }
     }
 
+    TestLeader() {
+        this(new FakeLog());
+    }
+
+    TestLeader(FakeLog log) {
+        this(log, Long.MAX_VALUE);
+    }
+
     TestLeader(int format, long stateLimitBytes) {
-        NodeClock clock = new NodeClock(System::nanoTime);
+        this(new FakeLog(), stateLimitBytes);
+        log.apply(new Command.RaiseFormat(format));
+    }
+
+    private TestLeader(FakeLog log, long stateLimitBytes) {
+        this.log = log;
+
+        sessions = new ConnectedSessions(clock);
         frontEnd =
                 new FrontEnd(
                         new FakeFacts(),
                         new FakeAdministration(),
                         log,
                         clock,
-                        new ConnectedSessions(clock),
-                        (session, reply) -> reply.alive(),
+                        sessions,
+                        (session, reply) -> keepAlives.accept(reply),
                         stateLimitBytes);
         log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
-        log.apply(new Command.RaiseFormat(format));
+    }
+
+    TestClient connect(int version) {
+        return connect(version, null);
     }
 
     TestClient connect(int version, @Nullable Login login) {
@@ -77,11 +112,11 @@ final class TestLeader {
 
     Request.OpenSession opening() {
         return new Request.OpenSession(
-                new SessionSecret(1, ++secrets), 10_000, new ClientMetadata("c", "host", 0));
+                new SessionSecret(1, ++secrets), 10_000, new ClientMetadata("c", host, 0));
     }
 
     Client open(int version) {
-        return open(connect(version, null));
+        return open(connect(version));
     }
 
     Client open(TestClient line) {

@@ -37,12 +37,10 @@ class UncollectedAcquiresTest {
     @BeforeEach
     void queueBehindAHolder() {
         acquires.lead(1);
-        log.apply(
-                Command.of(
-                        new Request.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, ""))));
+        log.apply(new Request.Acquire(holder, 1, 0, true, new LockRequest(NAME, 1, 0, "")));
         Request.Acquire acquire =
                 new Request.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
-        log.apply(Command.of(acquire));
+        log.apply(acquire);
         acquires.applied(acquire);
     }
 
@@ -61,19 +59,16 @@ class UncollectedAcquiresTest {
     }
 
     private void grant() {
-        log.apply(Command.of(new Request.CancelAcquire(holder, 2, 0, 1)));
+        log.apply(new Request.CancelAcquire(holder, 2, 0, 1));
     }
 
     private void collect() {
-        log.apply(Command.of(new Request.CancelAcquire(caller, HttpNumbers.spare(NUMBER), 0, 0)));
+        log.apply(new Request.CancelAcquire(caller, HttpNumbers.spare(NUMBER), 0, 0));
     }
 
     private void forgetTheId() {
         long later = HttpNumbers.of(1 + HttpNumbers.WINDOW, "anything");
-        log.apply(
-                Command.of(
-                        new Request.CancelAcquire(
-                                caller, later, HttpNumbers.answeredUpTo(later), 0)));
+        log.apply(new Request.CancelAcquire(caller, later, HttpNumbers.answeredUpTo(later), 0));
     }
 
     private ClaimState keepAlive() {
@@ -149,10 +144,7 @@ class UncollectedAcquiresTest {
         collect();
         forgetTheId();
         long high = NUMBER + 2;
-        log.apply(
-                Command.of(
-                        new Request.Acquire(
-                                holder, high, 0, true, new LockRequest(NAME, high, 0, ""))));
+        log.apply(new Request.Acquire(holder, high, 0, true, new LockRequest(NAME, high, 0, "")));
 
         acquires.lead(2);
         pass(FAILOVER_GRACE_NANOS);

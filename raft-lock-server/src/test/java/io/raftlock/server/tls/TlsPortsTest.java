@@ -21,7 +21,7 @@ import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.TestNodes;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.TlsClient;
@@ -101,12 +101,7 @@ class TlsPortsTest {
                         """
                                         .formatted(httpPort, raftPort, clientPort)
                                 + tls);
-        node =
-                RaftLockServer.start(
-                        ConfigLoader.load(config),
-                        (what, cause) -> {
-                            throw new AssertionError(what, cause);
-                        });
+        node = TestNodes.start(config);
     }
 
     private void startWithTls() throws Exception {

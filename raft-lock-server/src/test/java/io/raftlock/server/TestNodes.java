@@ -1,0 +1,38 @@
+package io.raftlock.server;
+
+import io.raftlock.server.config.ConfigLoader;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Starts real nodes in this process from their configuration files. */
+public final class TestNodes {
+    private TestNodes() {}
+
+    public static RaftLockServer start(Path config) {
+        try {
+            return RaftLockServer.start(
+                    ConfigLoader.load(config),
+                    (what, cause) -> {
+                        throw new AssertionError(what, cause);
+                    });
+        } catch (Exception cannotStart) {
+            throw new AssertionError(cannotStart);
+        }
+    }
+
+    /** Starts the nodes of a new cluster, each of which waits for the others. */
+    public static List<RaftLockServer> startTogether(List<Path> configs) {
+        Executor threads = task -> new Thread(task).start();
+        List<CompletableFuture<RaftLockServer>> starts =
+                configs.stream()
+                        .map(config -> CompletableFuture.supplyAsync(() -> start(config), threads))
+                        .toList();
+        return starts.stream()
+                .map(start -> start.orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join())
+                .toList();
+    }
+}
