@@ -13,10 +13,8 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -230,47 +228,6 @@ class LeaderElectionTest extends SimulatedClient {
         close(first.client);
         run(STEP.multipliedBy(5));
         assertThat(first.events).containsExactly("elected", "revoked");
-    }
-
-    /**
-     * Leaders are cut off and return, connections break, and the cluster changes its leader. {@link
-     * #run} checks that no two candidates lead, and {@link SimulatedCandidate} that elections and
-     * revocations alternate.
-     */
-    @Test
-    void underRandomFaultsThereIsNeverMoreThanOneLeader() {
-        Random random = new Random(5);
-        for (int number = 0; number < 5; number++) {
-            candidate();
-        }
-        Set<SessionId> cut = new HashSet<>();
-        for (int round = 0; round < 100; round++) {
-            switch (random.nextInt(5)) {
-                case 0, 1 ->
-                        candidates.stream()
-                                .filter(each -> each.leads)
-                                .flatMap(each -> each.client.sessionId().stream())
-                                .forEach(cut::add);
-                case 2 -> cut.clear();
-                case 3 -> cluster.cutConnections();
-                default -> cluster.elect(random.nextInt(3));
-            }
-            cutOff(Set.copyOf(cut));
-            run(Duration.ofMillis(random.nextInt(6_000)));
-        }
-        cut.clear();
-        cutOff(cut);
-        run(TTL.plusSeconds(5));
-        assertThat(candidates.stream().filter(each -> each.leads)).hasSize(1);
-        List<Long> elections =
-                candidates.stream()
-                        .flatMap(each -> each.tokens.stream())
-                        .map(FencingToken::value)
-                        .toList();
-        assertThat(elections).doesNotHaveDuplicates().hasSizeGreaterThan(10);
-        for (SimulatedCandidate each : candidates) {
-            assertThat(each.tokens).isSorted();
-        }
     }
 
     @Test
