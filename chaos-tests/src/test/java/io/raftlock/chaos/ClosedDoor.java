@@ -1,5 +1,6 @@
 package io.raftlock.chaos;
 
+import io.raftlock.harness.host.Daemons;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,9 +21,7 @@ final class ClosedDoor implements AutoCloseable {
     public static ClosedDoor at(int port) throws IOException {
         ClosedDoor door =
                 new ClosedDoor(new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress()));
-        Thread thread = new Thread(door::count, "closed-door");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("closed-door", door::count);
         return door;
     }
 

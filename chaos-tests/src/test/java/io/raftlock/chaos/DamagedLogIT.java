@@ -35,10 +35,7 @@ class DamagedLogIT {
 
     private void run(ProcessCluster cluster) throws Exception {
         try (RaftLockClient holder =
-                RaftLockClient.builder()
-                        .endpoints(cluster.endpoints())
-                        .sessionTtl(Duration.ofMinutes(2))
-                        .build()) {
+                ClusterRun.client(cluster, Duration.ofMinutes(2))) {
             acquire(holder, "before");
             NodeProcess damaged = cluster.awaitFollower(BOUND);
             cluster.awaitAgreement();

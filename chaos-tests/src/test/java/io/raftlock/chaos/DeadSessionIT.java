@@ -39,7 +39,7 @@ class DeadSessionIT {
         try (HoldingClients live = HoldingClients.open(cluster.endpoints(), LIVE, TTL, BOUND)) {
             NodeProcess first = cluster.awaitLeader(BOUND);
             long openedSince = System.nanoTime();
-            openDead(first);
+            ClusterRun.openSilent(first, DEAD, TTL);
             int changes = 0;
             do {
                 changes++;
@@ -60,13 +60,6 @@ class DeadSessionIT {
         }
     }
 
-    private static void openDead(NodeProcess leader) throws Exception {
-        NodeConnection connection = leader.connect();
-        Batches.each(
-                Collections.nCopies(DEAD, connection),
-                BOUND,
-                each -> PlainSession.open(each, TTL, "dead"));
-    }
 
     /** Whether only the live sessions are left, now or at some time until that has passed. */
     private static boolean haveEnded(ProcessCluster cluster, Duration within) {

@@ -1,5 +1,7 @@
 package io.raftlock.chaos;
 
+import io.raftlock.harness.host.Unchecked;
+import io.raftlock.harness.host.Daemons;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -112,13 +114,9 @@ final class DeadlyProxy implements AutoCloseable {
         }
     }
 
-    private interface Task {
-        void run() throws IOException;
-    }
 
-    private void start(Task task) {
-        Thread thread =
-                new Thread(
+    private void start(Unchecked.Action task) {
+        Daemons.start("deadly-proxy", 
                         () -> {
                             try {
                                 task.run();
@@ -128,9 +126,6 @@ final class DeadlyProxy implements AutoCloseable {
                             } catch (IOException failure) {
                                 killed.completeExceptionally(failure);
                             }
-                        },
-                        "deadly-proxy");
-        thread.setDaemon(true);
-        thread.start();
+                        });
     }
 }

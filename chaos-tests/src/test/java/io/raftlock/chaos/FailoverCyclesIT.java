@@ -74,11 +74,7 @@ class FailoverCyclesIT {
                 WaitChecks.longest(history.waits(), now).toMillis(),
                 HoldChecks.longestGap(history.holds(), firstGrant()).toMillis(),
                 (now - start) / 1_000_000_000);
-        assertThat(workload.complaints()).isEmpty();
-        assertThat(HoldChecks.mutualExclusion(history.holds())).isEmpty();
-        assertThat(HoldChecks.increasingTokens(history.holds())).isEmpty();
-        assertThat(WaitChecks.bounded(ClusterRun.waitsSince(warm, history), WAIT_BOUND, now))
-                .isEmpty();
+        ClusterRun.assertServed(workload, warm, WAIT_BOUND);
         assertThat(WaitChecks.allAnswered(history.waits(), now)).isEmpty();
         assertThat(workload.cycles()).isGreaterThanOrEqualTo(CYCLES);
         Await.until(

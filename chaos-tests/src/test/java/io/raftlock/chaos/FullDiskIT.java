@@ -46,10 +46,7 @@ class FullDiskIT {
     private void run(ProcessCluster cluster) throws InterruptedException {
         History history = new History(System::nanoTime);
         try (RaftLockClient keeper =
-                        RaftLockClient.builder()
-                                .endpoints(cluster.endpoints())
-                                .sessionTtl(Duration.ofMinutes(2))
-                                .build();
+                        ClusterRun.client(cluster, Duration.ofMinutes(2));
                 LockWorkload workload =
                         LockWorkload.start(cluster.endpoints(), CLIENTS, NAMES, history, 1)) {
             for (int kept = 0; kept < KEPT; kept++) {
@@ -73,15 +70,7 @@ class FullDiskIT {
                             + " client %d ms%n",
                     HoldChecks.longestGap(history.holds(), full).toMillis(),
                     WaitChecks.longest(history.waits(), System.nanoTime()).toMillis());
-            assertThat(workload.complaints()).isEmpty();
-            assertThat(HoldChecks.mutualExclusion(history.holds())).isEmpty();
-            assertThat(HoldChecks.increasingTokens(history.holds())).isEmpty();
-            assertThat(
-                            WaitChecks.bounded(
-                                    ClusterRun.waitsSince(full, history),
-                                    WAIT_BOUND,
-                                    System.nanoTime()))
-                    .isEmpty();
+            ClusterRun.assertServed(workload, full, WAIT_BOUND);
             assertSaidOnce(leader);
             Await.until(
                     "all nodes have the locks that were never released, and no other",

@@ -108,15 +108,7 @@ class LifecycleIT {
                     exitCode,
                     HoldChecks.longestGap(history.holds(), start).toMillis());
             assertThat(exitCode).isZero();
-            assertThat(workload.complaints()).isEmpty();
-            assertThat(HoldChecks.mutualExclusion(history.holds())).isEmpty();
-            assertThat(HoldChecks.increasingTokens(history.holds())).isEmpty();
-            assertThat(
-                            WaitChecks.bounded(
-                                    ClusterRun.waitsSince(start, history),
-                                    STOP_BOUND,
-                                    System.nanoTime()))
-                    .isEmpty();
+            ClusterRun.assertServed(workload, start, STOP_BOUND);
         }
     }
 

@@ -37,6 +37,7 @@ class MemoryLimitIT {
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+ExitOnOutOfMemoryError");
     private static final Pattern SNAPSHOT_TAKEN = Pattern.compile("Snapshot taken at entry (\\d+)");
+    private static final Duration TTL = Duration.ofMinutes(10);
     private static final int BATCH = 2_000;
 
     /** More than fit into the heap. */
@@ -60,9 +61,9 @@ class MemoryLimitIT {
     private static void run(ProcessCluster cluster, String padding, AcquireOptions options) {
         NodeProcess absent = cluster.awaitFollower(Patience.LONG);
         absent.kill();
-        try (RaftLockClient bystander = client(cluster)) {
+        try (RaftLockClient bystander = ClusterRun.client(cluster, TTL)) {
             LockGrant held = bystander.lock("held").acquire();
-            try (RaftLockClient greedy = client(cluster)) {
+            try (RaftLockClient greedy = ClusterRun.client(cluster, TTL)) {
                 fill(greedy, padding, options);
                 // The answers of the last batch have been acknowledged, which leaves some room.
                 assertThatExceptionOfType(LockRefusedException.class)
@@ -92,12 +93,6 @@ class MemoryLimitIT {
         assertThat(cluster.nodes()).allMatch(NodeProcess::isRunning);
     }
 
-    private static RaftLockClient client(ProcessCluster cluster) {
-        return RaftLockClient.builder()
-                .endpoints(cluster.endpoints())
-                .sessionTtl(Duration.ofMinutes(10))
-                .build();
-    }
 
     /** Leaves reservations until the cluster refuses, and then holds what still fits. */
     private static void fill(RaftLockClient client, String padding, AcquireOptions options) {

@@ -45,7 +45,7 @@ class QuorumLossIT {
         NodeProcess leader = cluster.awaitLeader(BOUND);
         try (HoldingClients clients =
                 HoldingClients.open(cluster.endpoints(), CLIENTS, TTL, BOUND)) {
-            openSilent(leader);
+            ClusterRun.openSilent(leader, SILENT, TTL);
             List<NodeProcess> others =
                     cluster.nodes().stream().filter(node -> node != leader).toList();
             others.forEach(NodeProcess::pause);
@@ -64,13 +64,6 @@ class QuorumLossIT {
         }
     }
 
-    private static void openSilent(NodeProcess leader) throws Exception {
-        NodeConnection connection = leader.connect();
-        Batches.each(
-                Collections.nCopies(SILENT, connection),
-                BOUND,
-                each -> PlainSession.open(each, TTL, "silent"));
-    }
 
     /** The others may have another leader by now, for all that this one can know. */
     private static void askWhoHoldsALock(NodeProcess leader) throws Exception {

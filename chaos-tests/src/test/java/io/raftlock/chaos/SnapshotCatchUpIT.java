@@ -1,5 +1,6 @@
 package io.raftlock.chaos;
 
+import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
@@ -216,15 +217,9 @@ class SnapshotCatchUpIT {
                 Await.value(
                         "an answer by the leader to " + request,
                         BOUND,
-                        () -> {
-                            try {
-                                return Optional.of(connection.call(request))
+                        () -> Optional.of(Unchecked.get(() -> connection.call(request)))
                                         .filter(each -> !(each instanceof Response.NotLeader))
-                                        .filter(each -> !(each instanceof Response.Unknown));
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        });
+                                        .filter(each -> !(each instanceof Response.Unknown)));
         return NodeConnection.as(expected, answer);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.chaos;
 
+import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.workload.Batches;
@@ -110,11 +111,7 @@ class UsedNamesIT {
     }
 
     private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> Files.size(file));
     }
 
     private static long usedHeap() {

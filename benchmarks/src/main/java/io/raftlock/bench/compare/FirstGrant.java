@@ -1,5 +1,6 @@
 package io.raftlock.bench.compare;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.load.LoadFailure;
 
 import java.time.Duration;
@@ -32,9 +33,7 @@ final class FirstGrant {
      */
     static void await(String who, Duration bound, Attempt attempt) throws InterruptedException {
         FirstGrant first = new FirstGrant(attempt);
-        Thread asking = new Thread(first::ask, "first-grant");
-        asking.setDaemon(true);
-        asking.start();
+        Thread asking = Daemons.start("first-grant", first::ask);
         asking.join(bound.toMillis());
         if (asking.isAlive()) {
             asking.interrupt();

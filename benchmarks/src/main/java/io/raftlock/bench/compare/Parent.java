@@ -1,5 +1,6 @@
 package io.raftlock.bench.compare;
 
+import io.raftlock.harness.host.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,9 +22,7 @@ final class Parent {
     /** Begins to watch it. */
     static Parent watch() {
         Parent parent = new Parent();
-        Thread thread = new Thread(parent::read, "parent");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("parent", parent::read);
         return parent;
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.bench.failover;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.peer.PeerLock;
 
 import java.util.ArrayList;
@@ -30,9 +31,7 @@ final class GrantWatch implements AutoCloseable {
         for (Callable<PeerLock> lock : locks) {
             Queue<Long> grants = new ConcurrentLinkedQueue<>();
             all.add(grants);
-            Thread thread = new Thread(() -> cycle(lock, grants), "caller-" + all.size());
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("caller-" + all.size(), () -> cycle(lock, grants));
         }
     }
 

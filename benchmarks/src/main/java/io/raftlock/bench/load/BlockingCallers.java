@@ -1,5 +1,6 @@
 package io.raftlock.bench.load;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.peer.PeerLock;
 
 import java.time.Duration;
@@ -25,9 +26,7 @@ final class BlockingCallers implements Callers {
     public void start() {
         int number = 0;
         for (PeerLock lock : locks) {
-            Thread thread = new Thread(() -> run(lock), "caller-" + number);
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("caller-" + number, () -> run(lock));
             number++;
         }
     }

@@ -65,10 +65,6 @@ public enum PeerSystem {
         return this != HAZELCAST;
     }
 
-    /** Whether what it answers is known to a majority of its servers. */
-    public boolean isConsensus() {
-        return this != REDISSON && this != REDISSON_FAIR;
-    }
 
     /**
      * Makes a client.

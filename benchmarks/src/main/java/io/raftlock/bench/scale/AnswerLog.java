@@ -1,5 +1,6 @@
 package io.raftlock.bench.scale;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
@@ -20,14 +21,13 @@ final class AnswerLog implements AutoCloseable {
     private static final long END_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     private final Clients clients;
-    private final Thread caller = new Thread(this::run, "caller");
+    private final Thread caller = Daemons.create("caller", this::run);
     private final Queue<Long> answers = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
     private volatile @Nullable Throwable failure;
 
     AnswerLog(Nodes nodes) {
         clients = new Clients(nodes);
-        caller.setDaemon(true);
         caller.start();
     }
 

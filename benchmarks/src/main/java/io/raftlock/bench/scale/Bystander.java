@@ -1,5 +1,6 @@
 package io.raftlock.bench.scale;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 
@@ -19,7 +20,7 @@ final class Bystander implements AutoCloseable {
     private final LockGrant held;
     private final AtomicInteger failedCycles = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
-    private final Thread thread = new Thread(this::cycle, "bystander");
+    private final Thread thread = Daemons.create("bystander", this::cycle);
     private volatile boolean isClosed;
 
     Bystander(Nodes nodes) {
@@ -29,7 +30,6 @@ final class Bystander implements AutoCloseable {
                         .clientName("bystander")
                         .build();
         held = client.lock("bystander/held").acquire();
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.bench.upgrade;
 
+import io.raftlock.harness.host.Daemons;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -9,8 +10,7 @@ final class Threads {
 
     static <T> CompletableFuture<T> start(Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Thread thread =
-                new Thread(
+        Daemons.start("caller", 
                         () -> {
                             try {
                                 result.complete(task.call());
@@ -18,8 +18,7 @@ final class Threads {
                                 result.completeExceptionally(e);
                             }
                         });
-        thread.setDaemon(true);
-        thread.start();
+        
         return result;
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
  * Takes one lock many times, which stays with the client meanwhile, and turns to another. Some
  * acquires ask for the same locks without caching.
  */
-final class CachedTakes implements Workload {
+final class CachedTakes extends ClientWorkload {
     /** Longer than any call may wait, so that only a recall serves a waiter in time. */
     private static final AcquireOptions CACHED =
             AcquireOptions.defaults().cacheFor(Duration.ofMinutes(10));
@@ -24,13 +24,10 @@ final class CachedTakes implements Workload {
     /** More than a log entry has. */
     private static final int TOKENS_SKIPPED = 5_000;
 
-    private final Actor actor;
-    private final WatchedClient client;
     private final StoreClient store;
 
     CachedTakes(Actor actor, WatchedClient client, StoreClient store) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
         this.store = store;
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.store.StoreRequest;
 
@@ -42,8 +43,8 @@ final class ClientLife {
                                 settings.client(),
                                 settings.workload().kind().name(),
                                 process.pid()));
-        reader = thread("reads-", this::read);
-        thread("writes-", this::write);
+        reader = Daemons.start("reads-" + client(), this::read);
+        Daemons.start("writes-" + client(), this::write);
     }
 
     String client() {
@@ -155,10 +156,4 @@ final class ClientLife {
         }
     }
 
-    private Thread thread(String prefix, Runnable task) {
-        Thread made = new Thread(task, prefix + client());
-        made.setDaemon(true);
-        made.start();
-        return made;
-    }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.Victim;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.net.Host;
@@ -165,11 +166,7 @@ public final class ClientProcess implements Victim, AutoCloseable {
 
     /** Returns the error output of all lives. */
     public String errors() {
-        try {
-            return Files.exists(errorFile()) ? Files.readString(errorFile()) : "";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> Files.exists(errorFile()) ? Files.readString(errorFile()) : "");
     }
 
     /** Kills the process if it runs. */
@@ -188,12 +185,8 @@ public final class ClientProcess implements Victim, AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command(settings));
         builder.environment().putAll(setup.environment());
         builder.redirectError(ProcessBuilder.Redirect.appendTo(errorFile().toFile()));
-        try {
-            Files.createDirectories(setup.folder());
-            return builder.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.createDirectories(setup.folder()));
+return Unchecked.get(builder::start);
     }
 
     private List<String> command(ClientSettings settings) {

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.store.StoreAnswer;
 
 import java.time.Duration;
@@ -43,9 +44,7 @@ final class ClientProgram {
         for (int i = 0; i < spec.actors(); i++) {
             Actor actor = new Actor(i, new Random(seeds.nextLong()), calls, gate, spec);
             Workload workload = workloads.of(actor);
-            Thread thread = new Thread(() -> act(workload), "actor-" + i);
-            thread.setDaemon(true);
-            actors.add(thread);
+            actors.add(Daemons.create("actor-" + i, () -> act(workload)));
         }
         actors.forEach(Thread::start);
     }

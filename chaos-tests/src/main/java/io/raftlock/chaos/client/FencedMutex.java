@@ -10,17 +10,14 @@ import java.util.Optional;
  * Acquires one of a few hot locks in one of three ways, holds it briefly and releases it. The first
  * actor uses another lock, which it holds for long.
  */
-final class FencedMutex implements Workload {
+final class FencedMutex extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 100;
     private static final String LONG = "/long";
     private static final int THOUSAND = 1_000;
 
-    private final Actor actor;
-    private final WatchedClient client;
 
     FencedMutex(Actor actor, WatchedClient client) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
     }
 
     @Override
@@ -39,7 +36,7 @@ final class FencedMutex implements Workload {
         DistributedLock lock = client.lock(actor.spec().lockPrefix() + LONG);
         actor.awaitTurn();
         Optional<Holding> taken =
-                actor.acquire(Action.LOCK, lock.name(), with -> Optional.of(lock.acquire(with)));
+                actor.lock(lock, lock.name());
         client.look();
         taken.ifPresent(
                 holding -> {
@@ -61,16 +58,10 @@ final class FencedMutex implements Workload {
     static Optional<Holding> acquire(Actor actor, DistributedLock lock, String name) {
         actor.awaitTurn();
         return switch (actor.random().nextInt(3)) {
-            case 0 -> actor.acquire(Action.LOCK, name, with -> Optional.of(lock.acquire(with)));
+            case 0 -> actor.lock(lock, name);
             case 1 ->
-                    actor.acquire(
-                            Action.TRY_LOCK, name, with -> lock.tryAcquire(Duration.ZERO, with));
-            default -> {
-                Duration longest =
-                        Duration.ofMillis(1 + actor.random().nextInt(LONGEST_WAIT_MILLIS));
-                yield actor.acquire(
-                        Action.TIMED_LOCK, name, with -> lock.tryAcquire(longest, with));
-            }
+                    actor.tryLock(lock, name, Duration.ZERO);
+            default -> actor.tryLock(lock, name, actor.randomTimeout(LONGEST_WAIT_MILLIS));
         };
     }
 

@@ -9,16 +9,13 @@ import java.util.concurrent.TimeoutException;
  * Reads the store under a lock, waits, and writes. Does not check its hold before it writes,
  * because the token alone must keep former holders out.
  */
-final class FencedUpdates implements Workload {
+final class FencedUpdates extends ClientWorkload {
     private static final int LONGEST_PAUSE_MILLIS = 20;
 
-    private final Actor actor;
-    private final WatchedClient client;
     private final StoreClient store;
 
     FencedUpdates(Actor actor, WatchedClient client, StoreClient store) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
         this.store = store;
     }
 

@@ -75,7 +75,7 @@ final class LatchRounds implements Workload {
     }
 
     private boolean isOpenSoon(DistributedLatch latch) {
-        Duration longest = Duration.ofMillis(1 + actor.random().nextInt(LONGEST_WAIT_MILLIS));
+        Duration longest = actor.randomTimeout(LONGEST_WAIT_MILLIS);
         return actor.call(
                         Action.AWAIT,
                         latch.name(),

@@ -32,8 +32,7 @@ final class ManyKeys implements Workload {
         WatchedClient client = sessions.get(actor.random().nextInt(sessions.size()));
         DistributedLock lock = client.lock(actor.randomLock());
         Optional<Holding> taken =
-                actor.acquire(
-                        Action.TRY_LOCK, lock.name(), with -> lock.tryAcquire(Duration.ZERO, with));
+                actor.tryLock(lock, lock.name(), Duration.ZERO);
         client.look();
         taken.ifPresent(holdings::addLast);
         if (holdings.size() > HELD) {

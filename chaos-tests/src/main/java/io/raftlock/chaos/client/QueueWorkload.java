@@ -14,17 +14,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits in a long queue, and may abandon the wait in one of four ways. */
-final class QueueWorkload implements Workload {
+final class QueueWorkload extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 120;
     private static final long POLL_NANOS = 100_000;
 
-    private final Actor actor;
-    private final WatchedClient client;
     private final LockClients clients;
 
     QueueWorkload(Actor actor, WatchedClient client, LockClients clients) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
         this.clients = clients;
     }
 
@@ -52,13 +49,9 @@ final class QueueWorkload implements Workload {
                     actor.acquire(
                             Action.TIMED_LOCK, lock.name(), with -> orTimeout(lock, with, millis));
             case 3 ->
-                    actor.acquire(
-                            Action.TIMED_LOCK,
-                            lock.name(),
-                            with -> lock.tryAcquire(Duration.ofMillis(millis), with));
+                    actor.tryLock(lock, lock.name(), Duration.ofMillis(millis));
             default ->
-                    actor.acquire(
-                            Action.LOCK, lock.name(), with -> Optional.of(lock.acquire(with)));
+                    actor.lock(lock, lock.name());
         };
     }
 

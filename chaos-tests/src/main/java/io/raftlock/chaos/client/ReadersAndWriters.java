@@ -11,15 +11,12 @@ import java.util.Optional;
  * Reads or writes under a read-write lock. Some threads become the writer while they read, or go on
  * as a reader after they have written. Each actor has its own session.
  */
-final class ReadersAndWriters implements Workload {
+final class ReadersAndWriters extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 50;
 
-    private final Actor actor;
-    private final WatchedClient client;
 
     ReadersAndWriters(Actor actor, LockClients clients) {
-        this.actor = actor;
-        client = clients.open();
+        super(actor, clients.open());
     }
 
     @Override
@@ -42,7 +39,7 @@ final class ReadersAndWriters implements Workload {
     private void upgrade(DistributedReadWriteLock lock) {
         Optional<Holding> reader = lock(lock.readLock());
         if (reader.isPresent()) {
-            Duration longest = Duration.ofMillis(1 + actor.random().nextInt(LONGEST_WAIT_MILLIS));
+            Duration longest = actor.randomTimeout(LONGEST_WAIT_MILLIS);
             use(
                     actor.acquireForThread(
                             Action.TIMED_LOCK,

@@ -12,18 +12,15 @@ import java.util.concurrent.TimeUnit;
  * times, and unlocks it as often. Calls of that interface have no metadata, so only their tokens
  * connect them with commands in the log.
  */
-final class Reentry implements Workload {
+final class Reentry extends ClientWorkload {
     private static final List<Action> WAYS =
             List.of(Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK);
     private static final int MOST_AGAIN = 3;
     private static final int LONGEST_WAIT_MILLIS = 100;
 
-    private final Actor actor;
-    private final WatchedClient client;
 
     Reentry(Actor actor, WatchedClient client) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
     }
 
     @Override

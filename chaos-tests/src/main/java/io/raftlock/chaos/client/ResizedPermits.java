@@ -11,19 +11,16 @@ import java.util.OptionalLong;
  * Takes permits of a semaphore, or changes their number while others hold some. Each actor has its
  * own session.
  */
-final class ResizedPermits implements Workload {
+final class ResizedPermits extends ClientWorkload {
     /** A call for more is refused, at once or while it waits, if the semaphore shrinks below it. */
     private static final int FEWEST = 2;
 
     private static final int MOST = 6;
     private static final int LONGEST_WAIT_MILLIS = 100;
 
-    private final Actor actor;
-    private final WatchedClient client;
 
     ResizedPermits(Actor actor, LockClients clients) {
-        this.actor = actor;
-        client = clients.open();
+        super(actor, clients.open());
     }
 
     @Override
@@ -54,7 +51,7 @@ final class ResizedPermits implements Workload {
         String name = semaphore.name();
         int few = 1 + actor.random().nextInt(FEWEST);
         int any = 1 + actor.random().nextInt(MOST);
-        Duration longest = Duration.ofMillis(1 + actor.random().nextInt(LONGEST_WAIT_MILLIS));
+        Duration longest = actor.randomTimeout(LONGEST_WAIT_MILLIS);
         return switch (actor.random().nextInt(4)) {
             case 0 ->
                     actor.acquire(

@@ -15,19 +15,16 @@ import java.util.concurrent.TimeUnit;
  * Acquires several locks together, or detaches the hold of a single one and takes it up in another
  * session. Each actor has its own sessions.
  */
-final class SetsAndDetachedHolds implements Workload {
+final class SetsAndDetachedHolds extends ClientWorkload {
     private static final int RESERVED_MILLIS = 300;
 
     /** For how long the lock certainly stays taken, though clocks differ. */
     private static final int SURELY_RESERVED_MILLIS = RESERVED_MILLIS * 95 / 100;
 
-    private final Actor actor;
-    private final WatchedClient client;
     private final WatchedClient other;
 
     SetsAndDetachedHolds(Actor actor, LockClients clients) {
-        this.actor = actor;
-        client = clients.open();
+        super(actor, clients.open());
         other = clients.open();
     }
 

@@ -12,19 +12,16 @@ import java.util.Optional;
  * Takes one or more permits of a semaphore. Some holds have a time limit, which is extended at
  * once. Each actor has its own session.
  */
-final class SharedPermits implements Workload {
+final class SharedPermits extends ClientWorkload {
     /** The same in all clients of a run. */
     private static final int PERMITS = 4;
 
     private static final int LONGEST_WAIT_MILLIS = 100;
     private static final int LONGEST_EXTENSION_MILLIS = 150;
 
-    private final Actor actor;
-    private final WatchedClient client;
 
     SharedPermits(Actor actor, LockClients clients) {
-        this.actor = actor;
-        client = clients.open();
+        super(actor, clients.open());
     }
 
     @Override
@@ -38,7 +35,7 @@ final class SharedPermits implements Workload {
 
     private Optional<Holding> acquire(DistributedSemaphore semaphore, int permits) {
         String name = semaphore.name();
-        Duration longest = Duration.ofMillis(1 + actor.random().nextInt(LONGEST_WAIT_MILLIS));
+        Duration longest = actor.randomTimeout(LONGEST_WAIT_MILLIS);
         return switch (actor.random().nextInt(4)) {
             case 0 ->
                     actor.acquire(
@@ -68,7 +65,7 @@ final class SharedPermits implements Workload {
             DistributedSemaphore semaphore, int permits, AcquireOptions with) {
         Duration shorter = Duration.ofMillis(actor.spec().ttlMillis() / 10);
         LockGrant grant = semaphore.acquire(permits, with.maxHold(shorter));
-        grant.extend(Duration.ofMillis(1 + actor.random().nextInt(LONGEST_EXTENSION_MILLIS)));
+        grant.extend(actor.randomTimeout(LONGEST_EXTENSION_MILLIS));
         return grant;
     }
 }

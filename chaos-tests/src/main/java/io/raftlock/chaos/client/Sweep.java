@@ -11,16 +11,13 @@ import java.util.concurrent.TimeUnit;
  * Acquires and releases each lock once, after all other clients have stopped. Every lock must be
  * free.
  */
-final class Sweep implements Workload {
+final class Sweep extends ClientWorkload {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Actor actor;
-    private final WatchedClient client;
     private boolean isDone;
 
     Sweep(Actor actor, WatchedClient client) {
-        this.actor = actor;
-        this.client = client;
+        super(actor, client);
     }
 
     @Override
@@ -41,8 +38,7 @@ final class Sweep implements Workload {
     private void takeAndFree(DistributedLock lock) {
         actor.awaitTurn();
         Optional<Holding> taken =
-                actor.acquire(
-                        Action.TRY_LOCK, lock.name(), with -> lock.tryAcquire(Duration.ZERO, with));
+                actor.tryLock(lock, lock.name(), Duration.ZERO);
         taken.ifPresent(Holding::release);
     }
 }

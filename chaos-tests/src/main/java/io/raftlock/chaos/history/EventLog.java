@@ -1,5 +1,7 @@
 package io.raftlock.chaos.history;
 
+import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.Unchecked;
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedWriter;
@@ -42,14 +44,8 @@ public final class EventLog implements AutoCloseable {
      * @throws UncheckedIOException if the file exists or cannot be created
      */
     public EventLog(Path file) {
-        try {
-            out = Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        writer = new Thread(this::writeAll, "event-log");
-        writer.setDaemon(true);
-        writer.start();
+out = Unchecked.get(() -> Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW));
+        writer = Daemons.create("event-log", this::writeAll); writer.start();
     }
 
     /**

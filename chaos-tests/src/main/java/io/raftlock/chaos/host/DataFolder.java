@@ -1,5 +1,6 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Folders;
 
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class DataFolder {
      * @throws UncheckedIOException if the disk does not work
      */
     public void erase() {
-        change(
+        Unchecked.run(
                 () -> {
                     Folders.delete(folder);
                     Files.createDirectories(folder);
@@ -98,7 +99,7 @@ public final class DataFolder {
         if (!isLost || isNew) {
             return;
         }
-        change(
+        Unchecked.run(
                 () -> {
                     if (Files.exists(away)) {
                         Folders.delete(folder);
@@ -111,25 +112,15 @@ public final class DataFolder {
         isLost = false;
     }
 
-    private interface Change {
-        void make() throws IOException;
-    }
 
-    private void lose(Change how) {
+    private void lose(Unchecked.Action how) {
         if (isLost) {
             throw new IllegalStateException(folder + " is lost already");
         }
-        change(how);
+        Unchecked.run(how);
         isLost = true;
     }
 
-    private static void change(Change change) {
-        try {
-            change.make();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
     /** Has the configuration name another directory. */
     private void rename(Path from, Path to) throws IOException {

@@ -1,5 +1,7 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Unchecked;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.ProcessIdentity;
 
 import java.io.IOException;
@@ -24,7 +26,7 @@ final class DutyCycle implements AutoCloseable {
     private final ProcessIdentity process;
     private final long runMillis;
     private final Process shell;
-    private final Thread thread = new Thread(this::run, "duty-cycle");
+    private final Thread thread = Daemons.create("duty-cycle", this::run);
     private final AtomicLong stoppedNanos = new AtomicLong();
     private volatile boolean over;
 
@@ -43,19 +45,14 @@ final class DutyCycle implements AutoCloseable {
         ProcessIdentity process =
                 ProcessIdentity.of(pid)
                         .orElseThrow(() -> new IllegalStateException("no process " + pid));
-        try {
-            Process shell =
-                    new ProcessBuilder("sh", "-c", SCRIPT.formatted(pid))
+        Process shell = Unchecked.get(new ProcessBuilder("sh", "-c", SCRIPT.formatted(pid))
                             .redirectErrorStream(true)
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            DutyCycle cycle = new DutyCycle(process, percent, shell);
-            cycle.thread.setDaemon(true);
+                            ::start); DutyCycle cycle = new DutyCycle(process, percent, shell);
+            
             cycle.thread.start();
             return cycle;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        
     }
 
     /** Returns for how long the process has been stopped so far. */

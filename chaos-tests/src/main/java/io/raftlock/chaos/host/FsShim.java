@@ -1,5 +1,6 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,11 +34,7 @@ public final class FsShim implements Shim {
     public FsShim(NativeTools tools, Path file, Path folder) {
         library = tools.fsShim();
         this.file = file.toAbsolutePath();
-        try {
-            this.folder = folder.toRealPath();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+this.folder = Unchecked.get(() -> folder.toRealPath());
         numbers = SharedNumbers.create(file);
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Cgroups;
 import io.raftlock.harness.host.Cleanup;
@@ -53,11 +54,7 @@ public final class ProcessControl implements AutoCloseable {
      * exit code is left.
      */
     public char state(long pid) {
-        try {
-            return ProcessStat.of(pid).state();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> ProcessStat.of(pid).state());
     }
 
     /**

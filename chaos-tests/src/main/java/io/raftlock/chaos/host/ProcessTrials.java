@@ -1,5 +1,6 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Cleanup;
 
 import java.io.IOException;
@@ -17,13 +18,9 @@ final class ProcessTrials implements AutoCloseable {
     }
 
     static ProcessTrials start(Cleanup cleanup) {
-        try {
-            Process sleeper = new ProcessBuilder("sleep", "60").start();
-            return new ProcessTrials(
+Process sleeper = Unchecked.get(() -> new ProcessBuilder("sleep", "60").start());
+return new ProcessTrials(
                     sleeper, new ProcessControl(cleanup, new Capabilities(Map.of())));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     long pid() {

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.ledger;
 
+import io.raftlock.harness.host.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,10 +25,6 @@ public record JournalFile(Path file) implements JournalSource {
      */
     @Override
     public Iterator<Recorded> open() {
-        try {
-            return Journal.open(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> Journal.open(file));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlock.chaos.node;
 
+import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.MemberChanges;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.MemberChange;
@@ -60,20 +62,13 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
         events.accept(new MemberChange(System.nanoTime(), node, change, Stage.REQUESTED, ""));
         List<String> arguments = new ArrayList<>(List.of(change.toString(), node));
         arguments.addAll(nodes);
-        try {
-            Process next =
-                    new ProcessBuilder(
+        Process next = Unchecked.get(new ProcessBuilder(
                                     host.java(Programs.SMALL_JVM, MemberProgram.class, arguments))
                             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
-                            .start();
-            program = next;
+                            ::start); program = next;
             started.accept(next.pid());
-            Thread reader = new Thread(() -> read(next), "member-operator");
-            reader.setDaemon(true);
-            reader.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            Daemons.start("member-operator", () -> read(next));
+        
     }
 
     private void read(Process from) {

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.node;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
@@ -44,9 +45,7 @@ public final class StatusProbe {
         long intervalNanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(args[0]));
         for (int i = 1; i < args.length; i++) {
             StatusProbe watch = new StatusProbe(args[i], System.out);
-            Thread thread = new Thread(() -> watch.run(intervalNanos), "watch-" + args[i]);
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("watch-" + args[i], () -> watch.run(intervalNanos));
         }
         while (System.in.read() >= 0) {
             // There is no input. Its end means that the harness has exited.

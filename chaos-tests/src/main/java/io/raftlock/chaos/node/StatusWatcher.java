@@ -1,5 +1,6 @@
 package io.raftlock.chaos.node;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.EventLine;
@@ -33,12 +34,11 @@ public final class StatusWatcher implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private final Map<String, NodeSeen> latest = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
-    private final Thread reader = new Thread(this::read, "status-watcher");
+    private final Thread reader = Daemons.create("status-watcher", this::read);
 
     private StatusWatcher(Process process, Consumer<Event> events) {
         this.process = process;
         this.events = events;
-        reader.setDaemon(true);
     }
 
     /**

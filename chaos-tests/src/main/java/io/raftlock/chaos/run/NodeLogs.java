@@ -1,5 +1,6 @@
 package io.raftlock.chaos.run;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.NodeFacts;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.node.ChaosNode;
@@ -47,15 +48,11 @@ final class NodeLogs implements NodeFacts {
 
     @Override
     public long loadedSnapshot(String node) {
-        try {
-            String log = Files.readString(logFile(node));
-            return LOADED.matcher(log)
+String log = Unchecked.get(() -> Files.readString(logFile(node)));
+return LOADED.matcher(log)
                     .results()
                     .reduce((first, second) -> second)
                     .map((MatchResult match) -> Long.parseLong(match.group(1)))
                     .orElse(0L);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

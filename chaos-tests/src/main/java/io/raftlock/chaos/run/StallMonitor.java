@@ -1,5 +1,6 @@
 package io.raftlock.chaos.run;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Part;
 
@@ -46,8 +47,8 @@ final class StallMonitor {
     private final StallTimer sleep;
     private final StallTimer sync;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Thread sleeper = new Thread(this::keepSleeping, "stall-monitor-sleep");
-    private final Thread syncer = new Thread(this::keepSyncing, "stall-monitor-sync");
+    private final Thread sleeper = Daemons.create("stall-monitor-sleep", this::keepSleeping);
+    private final Thread syncer = Daemons.create("stall-monitor-sync", this::keepSyncing);
 
     private StallMonitor(Path folder, Consumer<Event> events) {
         file = folder.resolve(FILE);
@@ -72,8 +73,6 @@ final class StallMonitor {
      */
     static StallMonitor start(Path folder, Consumer<Event> events) {
         StallMonitor monitor = new StallMonitor(folder, events);
-        monitor.sleeper.setDaemon(true);
-        monitor.syncer.setDaemon(true);
         monitor.sleeper.start();
         monitor.syncer.start();
         return monitor;

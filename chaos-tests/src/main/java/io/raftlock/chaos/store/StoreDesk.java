@@ -1,5 +1,6 @@
 package io.raftlock.chaos.store;
 
+import io.raftlock.harness.host.Daemons;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -21,11 +22,7 @@ public final class StoreDesk implements AutoCloseable {
                     0,
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(MOST_WAITING),
-                    task -> {
-                        Thread made = new Thread(task, "store");
-                        made.setDaemon(true);
-                        return made;
-                    });
+                    task -> Daemons.create("store", task));
 
     public StoreDesk(FencedStore store) {
         this.store = store;

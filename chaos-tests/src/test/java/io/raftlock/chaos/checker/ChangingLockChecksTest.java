@@ -27,14 +27,6 @@ class ChangingLockChecksTest {
         run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
-    private void passesAllChecksOfAnswers() {
-        for (Check check : Checks.ALL) {
-            int number = check.invariant();
-            if (number <= 7 || number == 11 || number == 13 || number == 21) {
-                assertThat(check.check(run.evidence())).as(check.title()).isEmpty();
-            }
-        }
-    }
 
     // -- semaphores
 
@@ -58,7 +50,7 @@ class ChangingLockChecksTest {
         take("A", 1, 10, 90);
         take("B", 2, 20, 90);
         resize(1, 30);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
     }
 
     @Test
@@ -74,7 +66,7 @@ class ChangingLockChecksTest {
         take("A", 3, 10, 90);
         resize(5, 20);
         take("B", 2, 30, 90);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
         take("C", 1, 40, 90);
         assertThat(new BeliefCheck().check(run.evidence())).isNotEmpty();
     }
@@ -108,7 +100,7 @@ class ChangingLockChecksTest {
         askForTooMany("B", 3);
         resize(2, 30);
         askForTooMany("C", 3);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
         askForTooMany("D", 2);
         assertThat(new FailCheck().check(run.evidence())).hasSize(1);
     }
@@ -120,7 +112,7 @@ class ChangingLockChecksTest {
         run.log().append(new Request.CountDown(run.session("A"), 99, 0, new LockName("l"), 7, 0));
         countDown("A", 10);
         countDown("B", 20);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
     }
 
     private void countDown(String client, long from) {
@@ -146,7 +138,7 @@ class ChangingLockChecksTest {
         await("W", 5, 22);
         await("W", 30, 35);
         countDown("A", 40);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
     }
 
     @Test
@@ -190,7 +182,7 @@ class ChangingLockChecksTest {
         run.log().append(down);
         assertThat(run.log().append(down)).isEqualTo(new Outcome.Counted(1));
         run.returned(call, Result.OK, 1, 15);
-        passesAllChecksOfAnswers();
+        run.assertAnswersPass();
         run.log().countDown(session, "l", COUNT);
         assertThat(new ChangeCheck().check(run.evidence())).hasSize(1);
     }

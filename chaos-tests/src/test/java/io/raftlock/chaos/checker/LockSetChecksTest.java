@@ -1,5 +1,8 @@
 package io.raftlock.chaos.checker;
 
+import static io.raftlock.chaos.checker.Claims.waited;
+import static io.raftlock.chaos.checker.Claims.held;
+import static io.raftlock.chaos.checker.Claims.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
@@ -36,22 +39,8 @@ class LockSetChecksTest {
         run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
-    private static Claim claim(long owner, String... names) {
-        List<LockName> all = Stream.of(names).map(LockName::new).toList();
-        AcquireTerms terms = AcquireTerms.of(0, all.subList(1, all.size()), false);
-        return new Claim(
-                new SessionId(1),
-                owner,
-                new LockRequest(all.get(0), owner, 0, "", LockMode.MUTEX, terms));
-    }
 
-    private static LoggedHold held(Claim claim, long granted, long ended) {
-        return new LoggedHold(claim, claim.number(), granted, granted, ended, EndReason.RELEASED);
-    }
 
-    private static LoggedWait waited(Claim claim, long enqueued, long ended) {
-        return new LoggedWait(claim, claim.number(), enqueued, 1, ended, EndReason.GRANTED);
-    }
 
     private static long unfair(List<LoggedHold> holds, List<LoggedWait> waits) {
         Findings findings = new Findings(19, "waits");
@@ -61,17 +50,17 @@ class LockSetChecksTest {
 
     @Test
     void aSetWaitsAsLongAsOneOfItsLocksIsTakenAndNoLonger() {
-        LoggedHold one = held(claim(1, "b"), 1, 5);
-        Claim set = claim(2, "a", "b");
+        LoggedHold one = held(claim(1, 1, "b"), 1, 5);
+        Claim set = claim(1, 2, "a", "b");
         assertThat(unfair(List.of(one, held(set, 5, 9)), List.of(waited(set, 2, 5)))).isZero();
         assertThat(unfair(List.of(one, held(set, 7, 9)), List.of(waited(set, 2, 7)))).isEqualTo(1);
     }
 
     @Test
     void nobodyOvertakesASetOnItsFreeLocks() {
-        LoggedHold one = held(claim(1, "b"), 1, 5);
-        Claim set = claim(2, "a", "b");
-        LoggedHold late = held(claim(3, "a"), 3, 4);
+        LoggedHold one = held(claim(1, 1, "b"), 1, 5);
+        Claim set = claim(1, 2, "a", "b");
+        LoggedHold late = held(claim(1, 3, "a"), 3, 4);
         assertThat(unfair(List.of(one, late, held(set, 5, 9)), List.of(waited(set, 2, 5))))
                 .isEqualTo(1);
     }
@@ -102,17 +91,9 @@ class LockSetChecksTest {
         run.log().release(run.session("A"), "b", owner, token);
         run.returned(release, Result.OK, 0, 55);
         believeInSet("B", 60, 70, "b", "c");
-        passesChecksOfAnswers();
+        run.assertAnswersPass();
     }
 
-    private void passesChecksOfAnswers() {
-        for (Check check : Checks.ALL) {
-            int number = check.invariant();
-            if (number <= 7 || number == 11 || number == 13 || number >= 19) {
-                assertThat(check.check(run.evidence())).as(check.title()).isEmpty();
-            }
-        }
-    }
 
     // -- detached holds
 
@@ -143,7 +124,7 @@ class LockSetChecksTest {
         long token = detach();
         takeUp("B", token, Result.OK, 100);
         takeUp("C", token, Result.FAIL, 110);
-        passesChecksOfAnswers();
+        run.assertAnswersPass();
         takeUp("C", token, Result.OK, 120);
         assertThat(ofDetached()).hasSize(1);
     }
@@ -183,7 +164,7 @@ class LockSetChecksTest {
         run.log().acquireSet(run.session("S"), 0, true, "j", "k");
         takeUpAndCancel(token);
         takeUp("C", token, Result.OK, 120);
-        passesChecksOfAnswers();
+        run.assertAnswersPass();
     }
 
     @Test

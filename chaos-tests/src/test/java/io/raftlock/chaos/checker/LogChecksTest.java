@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.protocol.LockMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
@@ -31,8 +32,7 @@ class LogChecksTest {
     }
 
     private static Claim claim(long number) {
-        return new Claim(
-                new SessionId(1), number, new LockRequest(new LockName("k"), number, 0, ""));
+        return Claims.claim(number, LockMode.MUTEX);
     }
 
     private static long found(Findings findings) {

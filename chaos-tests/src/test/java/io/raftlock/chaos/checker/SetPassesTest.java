@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import static io.raftlock.chaos.checker.Claims.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.ledger.Deferrals;
@@ -30,14 +31,6 @@ class SetPassesTest {
     private final List<LoggedHold> holds = new ArrayList<>();
     private final List<LoggedWait> waits = new ArrayList<>();
 
-    private static Claim claim(long session, long number, String... names) {
-        List<LockName> all = Stream.of(names).map(LockName::new).toList();
-        AcquireTerms terms = AcquireTerms.of(0, all.subList(1, all.size()), false);
-        return new Claim(
-                new SessionId(session),
-                number,
-                new LockRequest(all.get(0), number, 0, "", LockMode.MUTEX, terms));
-    }
 
     private Claim hold(long session, long from, long until, String... names) {
         return hold(claim(session, from, names), from, until);

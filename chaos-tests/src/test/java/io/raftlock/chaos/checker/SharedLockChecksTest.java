@@ -1,5 +1,8 @@
 package io.raftlock.chaos.checker;
 
+import static io.raftlock.chaos.checker.Claims.waited;
+import static io.raftlock.chaos.checker.Claims.held;
+import static io.raftlock.chaos.checker.Claims.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
@@ -26,18 +29,8 @@ class SharedLockChecksTest {
 
     private final RunFixture run = new RunFixture();
 
-    private static Claim claim(long owner, LockMode mode) {
-        return new Claim(
-                new SessionId(1), owner, new LockRequest(new LockName("k"), owner, 0, "", mode));
-    }
 
-    private static LoggedHold held(Claim claim, long granted, long ended) {
-        return new LoggedHold(claim, claim.number(), granted, granted, ended, EndReason.RELEASED);
-    }
 
-    private static LoggedWait waited(Claim claim, long enqueued, long ended) {
-        return new LoggedWait(claim, claim.number(), enqueued, 1, ended, EndReason.GRANTED);
-    }
 
     // -- the log
 
@@ -172,10 +165,6 @@ class SharedLockChecksTest {
             run.log().release(run.session(client), "k", owners[reader], token);
             run.returned(call, Result.OK, 0, from + 10);
         }
-        for (Check check : Checks.ALL) {
-            if (check.invariant() <= 7 || check.invariant() == 11 || check.invariant() == 13) {
-                assertThat(check.check(run.evidence())).as(check.title()).isEmpty();
-            }
-        }
+        run.assertAnswersPass();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.Patience;
@@ -320,10 +321,6 @@ class ClientProcessIT {
     }
 
     private static char stateOf(long pid) {
-        try {
-            return ProcessStat.of(pid).state();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> ProcessStat.of(pid).state());
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.protocol.ErrorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
@@ -62,7 +63,7 @@ class PlainWorkloadsTest {
     void aNodeThatEndsASessionBeforeItsTimeIsNoted() throws Exception {
         reads(
                 (request, honest) ->
-                        request instanceof Request.KeepAlive ? PretendNode.expired() : honest);
+                        request instanceof Request.KeepAlive ? new Response.Refused(ErrorCode.SESSION_EXPIRED, "") : honest);
         assertThat(notes()).contains("early-expiry");
         checkThatBeliefsEnd();
     }
@@ -107,11 +108,11 @@ class PlainWorkloadsTest {
             WorkloadKind kind,
             BiFunction<Request, Response, Response> lie,
             BiFunction<Actor, Nodes, Workload> maker)
-            throws InterruptedException, TimeoutException {
+            throws Exception {
         CallLog calls = new CallLog("c1.1", kind.ordinal(), System::nanoTime, events::add);
-        WorkloadSpec spec = WorkloadSpec.of(kind, 1_000);
+        WorkloadSpec spec = WorkloadSpec.of(kind, 30_000);
         Actor actor = new Actor(0, new Random(5), calls, new Gate(), spec);
-        try (PretendNode node = new PretendNode(lie)) {
+        try (LyingNode node = new LyingNode(lie)) {
             Nodes nodes = new Nodes(List.of(node.address()));
             Workload workload = maker.apply(actor, nodes);
             for (int i = 0; i < CYCLES; i++) {

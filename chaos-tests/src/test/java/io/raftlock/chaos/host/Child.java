@@ -1,5 +1,6 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,11 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Child {
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(
-                    task -> {
-                        Thread thread = new Thread(task);
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+                    task -> Daemons.create("scheduler", task));
 
     private Child() {}
 

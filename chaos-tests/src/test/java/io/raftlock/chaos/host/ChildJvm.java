@@ -1,5 +1,7 @@
 package io.raftlock.chaos.host;
 
+import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.Patience;
 import io.raftlock.harness.host.Programs;
 
@@ -26,9 +28,7 @@ public final class ChildJvm implements AutoCloseable {
     private ChildJvm(Process process) {
         this.process = process;
         requests = process.outputWriter();
-        Thread reader = new Thread(this::read, "answers of " + process.pid());
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("answers of " + process.pid(), this::read);
     }
 
     /**
@@ -50,11 +50,7 @@ public final class ChildJvm implements AutoCloseable {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);
-        try {
-            return new ChildJvm(builder.start());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return new ChildJvm(Unchecked.get(builder::start));
     }
 
     /** Starts one that answers to the requests of {@link Child}, with shims. */
@@ -67,9 +63,6 @@ public final class ChildJvm implements AutoCloseable {
         return process.pid();
     }
 
-    public boolean isAlive() {
-        return process.isAlive();
-    }
 
     public String ask(String request) {
         tell(request);
@@ -81,12 +74,7 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     public void tell(String request) {
-        try {
-            requests.write(request + "\n");
-            requests.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> requests.append(request + "\n").flush());
     }
 
     public String answer() {

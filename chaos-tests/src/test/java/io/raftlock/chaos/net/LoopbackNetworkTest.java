@@ -1,5 +1,6 @@
 package io.raftlock.chaos.net;
 
+import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -346,11 +347,7 @@ class LoopbackNetworkTest {
     }
 
     private static void write(Socket to, byte[] bytes) {
-        try {
-            to.getOutputStream().write(bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> to.getOutputStream().write(bytes));
     }
 
     private static void assertSilent(Socket socket) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.net;
 
+import io.raftlock.harness.host.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,8 +109,7 @@ final class Talker {
     }
 
     private void inBackground(Work work) {
-        Thread thread =
-                new Thread(
+        Daemons.start("talker", 
                         () -> {
                             try {
                                 work.run();
@@ -117,8 +117,7 @@ final class Talker {
                                 // The other side will tell.
                             }
                         });
-        thread.setDaemon(true);
-        thread.start();
+        
     }
 
     private void serve() throws IOException {

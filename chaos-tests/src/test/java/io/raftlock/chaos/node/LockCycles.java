@@ -1,5 +1,6 @@
 package io.raftlock.chaos.node;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
@@ -20,9 +21,7 @@ final class LockCycles {
     public static void main(String[] arguments) throws IOException {
         String[] endpoints = new String[arguments.length - 1];
         System.arraycopy(arguments, 1, endpoints, 0, endpoints.length);
-        Thread cycles = new Thread(() -> run(arguments[0], endpoints), "cycles");
-        cycles.setDaemon(true);
-        cycles.start();
+        Daemons.start("cycles", () -> run(arguments[0], endpoints));
         while (System.in.read() >= 0) {
             // There is no input.
         }

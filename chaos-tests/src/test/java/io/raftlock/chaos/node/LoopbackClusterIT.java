@@ -1,5 +1,6 @@
 package io.raftlock.chaos.node;
 
+import io.raftlock.harness.host.Daemons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.Patience;
@@ -248,9 +249,7 @@ class LoopbackClusterIT {
                 new ProcessBuilder(host.java(Programs.SMALL_JVM, LockCycles.class, arguments))
                         .redirectError(folder.resolve("client.log").toFile())
                         .start();
-        Thread reader = new Thread(() -> read(process), "grants");
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("grants", () -> read(process));
         return process;
     }
 

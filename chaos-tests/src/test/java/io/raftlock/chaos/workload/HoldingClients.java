@@ -72,9 +72,6 @@ public final class HoldingClients implements AutoCloseable {
         return grants.size();
     }
 
-    public RaftLockClient client(int number) {
-        return clients.get(number);
-    }
 
     public LockGrant grant(int number) {
         return grants.get(number);

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.workload;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.History;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
@@ -87,7 +88,7 @@ public final class LockWorkload implements AutoCloseable {
         return stopping;
     }
 
-    History history() {
+    public History history() {
         return history;
     }
 
@@ -112,8 +113,6 @@ public final class LockWorkload implements AutoCloseable {
                     }
                 });
         clients.add(client);
-        Thread thread = new Thread(new LockingClient(this, client, name, names, random), name);
-        thread.setDaemon(true);
-        threads.add(thread);
+        threads.add(Daemons.create(name, new LockingClient(this, client, name, names, random)));
     }
 }

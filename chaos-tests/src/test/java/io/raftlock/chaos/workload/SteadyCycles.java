@@ -1,5 +1,6 @@
 package io.raftlock.chaos.workload;
 
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.RaftLockClient;
 
@@ -32,10 +33,7 @@ public final class SteadyCycles implements AutoCloseable {
                         RaftLockClient.builder().endpoints(endpoints).clientName("steady").build());
         for (int i = 0; i < threadCount; i++) {
             DistributedLock lock = all.client.lock("steady/" + i);
-            Thread thread = new Thread(() -> all.cycle(lock), "steady-" + i);
-            thread.setDaemon(true);
-            thread.start();
-            all.threads.add(thread);
+            all.threads.add(Daemons.start("steady-" + i, () -> all.cycle(lock)));
         }
         return all;
     }

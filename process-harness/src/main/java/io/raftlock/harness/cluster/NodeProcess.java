@@ -1,5 +1,6 @@
 package io.raftlock.harness.cluster;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.protocol.Response.NodeStatus;
 
@@ -29,11 +30,7 @@ public final class NodeProcess extends ServerProcess {
 
     /** Connects to the node. */
     public NodeConnection connect() {
-        try {
-            return NodeConnection.open(spec.clientAddress(), CONNECT_BOUND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> NodeConnection.open(spec.clientAddress(), CONNECT_BOUND));
     }
 
     /** Asks the node for its status; empty if it does not answer. */

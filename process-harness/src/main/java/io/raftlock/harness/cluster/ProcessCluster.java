@@ -1,5 +1,6 @@
 package io.raftlock.harness.cluster;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
@@ -57,11 +58,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 1; i <= size; i++) {
             specs.add(cluster.spec(i));
         }
-        try {
-            Folders.delete(cluster.folder);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Folders.delete(cluster.folder));
         specs.forEach(spec -> cluster.add(spec, specs));
         return cluster;
     }
@@ -84,12 +81,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private NodeProcess add(NodeSpec spec, List<NodeSpec> members) {
-        try {
-            Files.createDirectories(spec.folder());
-            Files.writeString(spec.configFile(), NodeYaml.of(spec, members, yaml));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.createDirectories(spec.folder()));
+Unchecked.run(() -> Files.writeString(spec.configFile(), NodeYaml.of(spec, members, yaml)));
         NodeProcess node = new NodeProcess(distribution, spec, jvmFlags);
         nodes.add(node);
         return node;

@@ -22,17 +22,13 @@ public final class Cgroups {
      */
     public static Path own(String controller) {
         Path top = ROOT.resolve(controller);
-        try {
-            return Files.readAllLines(OWN).stream()
+            return Unchecked.get(() -> Files.readAllLines(OWN)).stream()
                     .map(line -> line.split(":", 3))
                     .filter(fields -> List.of(fields[1].split(",")).contains(controller))
                     .map(fields -> top.resolve(fields[2].substring(1)))
                     .filter(Files::isDirectory)
                     .findFirst()
                     .orElse(top);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -44,12 +40,8 @@ public final class Cgroups {
     public static Path make(Cleanup cleanup, String controller, String what) {
         Path group = own(controller).resolve(cleanup.nameFor(what));
         cleanup.add(Leftover.cgroup(group));
-        try {
-            Files.createDirectory(group);
-            return group;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.createDirectory(group));
+return group;
     }
 
     /** Moves a process there, with all its threads. */
@@ -58,19 +50,11 @@ public final class Cgroups {
     }
 
     public static String read(Path group, String file) {
-        try {
-            return Files.readString(group.resolve(file)).strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+return Unchecked.get(() -> Files.readString(group.resolve(file)).strip());
     }
 
     public static void write(Path group, String file, String value) {
-        try {
-            Files.writeString(group.resolve(file), value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.writeString(group.resolve(file), value));
     }
 
     public static void freeze(Path group) {

@@ -134,11 +134,7 @@ public final class Cleanup implements AutoCloseable {
      * @throws UncheckedIOException if it cannot be written down, or if all was undone already
      */
     public void add(Leftover leftover) {
-        try {
-            Files.writeString(file, leftover.line() + "\n", StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.writeString(file, leftover.line() + "\n", StandardOpenOption.APPEND));
         leftovers.add(leftover);
     }
 
@@ -206,11 +202,7 @@ public final class Cleanup implements AutoCloseable {
     }
 
     private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.deleteIfExists(file));
     }
 
     private static String newRunId() {

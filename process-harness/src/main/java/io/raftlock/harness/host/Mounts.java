@@ -32,14 +32,10 @@ public final class Mounts {
     /** Returns what is mounted on this folder, the last if several are, or nothing. */
     public static Optional<Mount> on(Path folder) {
         String path = folder.toAbsolutePath().normalize().toString();
-        try {
-            return Files.readAllLines(INFO).stream()
+            return Unchecked.get(() -> Files.readAllLines(INFO)).stream()
                     .map(Mounts::parse)
                     .filter(mount -> mount.path().equals(path))
                     .reduce((first, last) -> last);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static Mount parse(String line) {

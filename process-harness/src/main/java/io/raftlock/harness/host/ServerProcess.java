@@ -136,13 +136,9 @@ public class ServerProcess implements AutoCloseable {
 
     /** Returns all that the process wrote, over all its starts. */
     public final String log() {
-        try {
-            return Files.exists(logFile)
+return Unchecked.get(() -> Files.exists(logFile)
                     ? new String(Files.readAllBytes(logFile), StandardCharsets.UTF_8)
-                    : "";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+                    : "");
     }
 
     /** Returns the end of the log. */

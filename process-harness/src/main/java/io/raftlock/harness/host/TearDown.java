@@ -167,20 +167,12 @@ public final class TearDown {
         if (!file.toString().endsWith(IMAGE_SUFFIX)) {
             throw new IllegalStateException("is no image of a disk");
         }
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.deleteIfExists(file));
     }
 
     private static void deleteFolder(Path folder) {
         mustBeOurs(folder.getFileName().toString());
-        try {
-            Folders.delete(folder);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Folders.delete(folder));
     }
 
     private static void mustBeOurs(String name) {

@@ -1,5 +1,6 @@
 package io.raftlock.harness.net;
 
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Cleanup;
 import io.raftlock.harness.host.Leftover;
 import io.raftlock.harness.host.Programs;
@@ -114,12 +115,8 @@ public record NetnsLayout(String network, String switchNamespace, Ports ports) {
                 ports.byHost().entrySet().stream()
                         .map(entry -> entry.getValue().address() + " " + entry.getKey() + "\n")
                         .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
-        try {
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            Files.writeString(file, lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+Unchecked.run(() -> Files.createDirectories(file.toAbsolutePath().getParent()));
+Unchecked.run(() -> Files.writeString(file, lines));
     }
 
     private void makeNamespaces() {
