@@ -1,6 +1,7 @@
 package io.raftlock.chaos;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,20 +1,21 @@
 package io.raftlock.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.raftlock.chaos.checker.WaitChecks;
+
 import io.raftlock.chaos.checker.HoldChecks;
-import io.raftlock.chaos.workload.LockWorkload;
-import io.raftlock.chaos.workload.Batches;
-import io.raftlock.harness.cluster.PlainSession;
-import io.raftlock.harness.cluster.NodeProcess;
-import java.util.Collections;
-import java.time.Duration;
-import io.raftlock.client.RaftLockClient;
+import io.raftlock.chaos.checker.WaitChecks;
 import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.history.Wait;
+import io.raftlock.chaos.workload.Batches;
+import io.raftlock.chaos.workload.LockWorkload;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.harness.cluster.ProcessCluster;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /** Runs the body of a test on a cluster, and shows the nodes' logs if it fails. */
@@ -54,29 +55,32 @@ final class ClusterRun {
         }
     }
 
+    /** Returns a client of all nodes. */
+    static RaftLockClient client(ProcessCluster cluster, Duration ttl) {
+        return RaftLockClient.builder().endpoints(cluster.endpoints()).sessionTtl(ttl).build();
+    }
 
-/** Returns a client of all nodes. */
-static RaftLockClient client(ProcessCluster cluster, Duration ttl) {
-return RaftLockClient.builder().endpoints(cluster.endpoints()).sessionTtl(ttl).build();
-}
+    /** Opens sessions that nobody renews. */
+    static void openSilent(NodeProcess leader, int count, Duration ttl) throws Exception {
+        Batches.each(
+                Collections.nCopies(count, leader.connect()),
+                Patience.LONG,
+                each -> PlainSession.open(each, ttl, "silent"));
+    }
 
-/** Opens sessions that nobody renews. */
-static void openSilent(NodeProcess leader, int count, Duration ttl) throws Exception {
-Batches.each(Collections.nCopies(count, leader.connect()), Patience.LONG, each -> PlainSession.open(each, ttl, "silent"));
-}
-
-/**
- * Checks that a workload met no failure, that its holds were exclusive and had rising tokens,
- * and that no call took longer than the bound.
- *
- * @param warmNanos calls that returned before then met a cold cluster, and have no bound
- */
-static void assertServed(LockWorkload workload, long warmNanos, Duration bound) {
-History history = workload.history();
-List<Wait> waits = history.waits().stream().filter(wait -> wait.answeredNanos() > warmNanos).toList();
-assertThat(workload.complaints()).isEmpty();
-assertThat(HoldChecks.mutualExclusion(history.holds())).isEmpty();
-assertThat(HoldChecks.increasingTokens(history.holds())).isEmpty();
-assertThat(WaitChecks.bounded(waits, bound, System.nanoTime())).isEmpty();
-}
+    /**
+     * Checks that a workload met no failure, that its holds were exclusive and had rising tokens,
+     * and that no call took longer than the bound.
+     *
+     * @param warmNanos calls that returned before then met a cold cluster, and have no bound
+     */
+    static void assertServed(LockWorkload workload, long warmNanos, Duration bound) {
+        History history = workload.history();
+        List<Wait> waits =
+                history.waits().stream().filter(wait -> wait.answeredNanos() > warmNanos).toList();
+        assertThat(workload.complaints()).isEmpty();
+        assertThat(HoldChecks.mutualExclusion(history.holds())).isEmpty();
+        assertThat(HoldChecks.increasingTokens(history.holds())).isEmpty();
+        assertThat(WaitChecks.bounded(waits, bound, System.nanoTime())).isEmpty();
+    }
 }

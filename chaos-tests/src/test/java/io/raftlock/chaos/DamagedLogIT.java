@@ -34,8 +34,7 @@ class DamagedLogIT {
     }
 
     private void run(ProcessCluster cluster) throws Exception {
-        try (RaftLockClient holder =
-                ClusterRun.client(cluster, Duration.ofMinutes(2))) {
+        try (RaftLockClient holder = ClusterRun.client(cluster, Duration.ofMinutes(2))) {
             acquire(holder, "before");
             NodeProcess damaged = cluster.awaitFollower(BOUND);
             cluster.awaitAgreement();

@@ -2,11 +2,8 @@ package io.raftlock.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.chaos.workload.Batches;
 import io.raftlock.chaos.workload.HoldingClients;
-import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.cluster.NodeProcess;
-import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
@@ -14,7 +11,6 @@ import io.raftlock.protocol.Response.NodeStatus;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,7 +55,6 @@ class DeadSessionIT {
             assertThat(live.losses()).isEmpty();
         }
     }
-
 
     /** Whether only the live sessions are left, now or at some time until that has passed. */
     private static boolean haveEnded(ProcessCluster cluster, Duration within) {

@@ -1,7 +1,8 @@
 package io.raftlock.chaos;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.Unchecked;
+
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -114,18 +115,18 @@ final class DeadlyProxy implements AutoCloseable {
         }
     }
 
-
     private void start(Unchecked.Action task) {
-        Daemons.start("deadly-proxy", 
-                        () -> {
-                            try {
-                                task.run();
-                            } catch (EOFException | SocketException over) {
-                                // One end is gone, which ends the conversation.
-                                return;
-                            } catch (IOException failure) {
-                                killed.completeExceptionally(failure);
-                            }
-                        });
+        Daemons.start(
+                "deadly-proxy",
+                () -> {
+                    try {
+                        task.run();
+                    } catch (EOFException | SocketException over) {
+                        // One end is gone, which ends the conversation.
+                        return;
+                    } catch (IOException failure) {
+                        killed.completeExceptionally(failure);
+                    }
+                });
     }
 }

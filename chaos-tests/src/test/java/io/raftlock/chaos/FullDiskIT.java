@@ -45,8 +45,7 @@ class FullDiskIT {
 
     private void run(ProcessCluster cluster) throws InterruptedException {
         History history = new History(System::nanoTime);
-        try (RaftLockClient keeper =
-                        ClusterRun.client(cluster, Duration.ofMinutes(2));
+        try (RaftLockClient keeper = ClusterRun.client(cluster, Duration.ofMinutes(2));
                 LockWorkload workload =
                         LockWorkload.start(cluster.endpoints(), CLIENTS, NAMES, history, 1)) {
             for (int kept = 0; kept < KEPT; kept++) {

@@ -3,7 +3,6 @@ package io.raftlock.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.checker.HoldChecks;
-import io.raftlock.chaos.checker.WaitChecks;
 import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.workload.LockWorkload;
 import io.raftlock.client.LockGrant;

@@ -93,7 +93,6 @@ class MemoryLimitIT {
         assertThat(cluster.nodes()).allMatch(NodeProcess::isRunning);
     }
 
-
     /** Leaves reservations until the cluster refuses, and then holds what still fits. */
     private static void fill(RaftLockClient client, String padding, AcquireOptions options) {
         IntStream.range(0, 100).forEach(at -> client.lock("before/" + at).lock());

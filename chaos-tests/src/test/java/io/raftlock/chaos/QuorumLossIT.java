@@ -2,11 +2,9 @@ package io.raftlock.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.chaos.workload.Batches;
 import io.raftlock.chaos.workload.HoldingClients;
 import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.cluster.NodeProcess;
-import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.LockName;
@@ -17,7 +15,6 @@ import io.raftlock.protocol.Response.NodeStatus;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,7 +60,6 @@ class QuorumLossIT {
             check(cluster, System.nanoTime());
         }
     }
-
 
     /** The others may have another leader by now, for all that this one can know. */
     private static void askWhoHoldsALock(NodeProcess leader) throws Exception {

@@ -1,6 +1,5 @@
 package io.raftlock.chaos;
 
-import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.LockGrant;
@@ -9,6 +8,7 @@ import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -20,8 +20,6 @@ import io.raftlock.protocol.SessionSecret;
 
 import org.junit.jupiter.api.Test;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,7 +215,8 @@ class SnapshotCatchUpIT {
                 Await.value(
                         "an answer by the leader to " + request,
                         BOUND,
-                        () -> Optional.of(Unchecked.get(() -> connection.call(request)))
+                        () ->
+                                Optional.of(Unchecked.get(() -> connection.call(request)))
                                         .filter(each -> !(each instanceof Response.NotLeader))
                                         .filter(each -> !(each instanceof Response.Unknown)));
         return NodeConnection.as(expected, answer);

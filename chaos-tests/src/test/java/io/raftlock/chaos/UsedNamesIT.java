@@ -1,6 +1,5 @@
 package io.raftlock.chaos;
 
-import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.workload.Batches;
@@ -9,6 +8,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.Response.NodeStatus;
 
 import org.junit.jupiter.api.Test;
@@ -111,7 +111,7 @@ class UsedNamesIT {
     }
 
     private static long size(Path file) {
-return Unchecked.get(() -> Files.size(file));
+        return Unchecked.get(() -> Files.size(file));
     }
 
     private static long usedHeap() {

@@ -67,42 +67,37 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--repeats",
             paramLabel = "N",
-            defaultValue = "20",
             description =
                     "how often each system has its turn with each load, but with procs:N three times"
                             + " at most (default: ${DEFAULT-VALUE})")
-    private int repeats;
+    private int repeats = 20;
 
     @Option(
             names = "--heat",
             paramLabel = "SECONDS",
-            defaultValue = "50",
             description =
                     "load on a system before all measurements: half of the time 64 blocking callers, half"
                             + " of it 256 asynchronous ones, or 256 blocking ones of a client that"
                             + " is not asynchronous (default: ${DEFAULT-VALUE})")
-    private int heatSeconds;
+    private int heatSeconds = 50;
 
     @Option(
             names = "--warm-up",
             paramLabel = "MILLIS",
-            defaultValue = "300",
             description = "load before each measurement (default: ${DEFAULT-VALUE})")
-    private int warmUpMillis;
+    private int warmUpMillis = 300;
 
     @Option(
             names = "--measure",
             paramLabel = "MILLIS",
-            defaultValue = "700",
             description = "length of each measurement (default: ${DEFAULT-VALUE})")
-    private int measureMillis;
+    private int measureMillis = 700;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "4",
             description = "clients that callers are spread over (default: ${DEFAULT-VALUE})")
-    private int clientCount;
+    private int clientCount = 4;
 
     @Option(
             names = "--folder",

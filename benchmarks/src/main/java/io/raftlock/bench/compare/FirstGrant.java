@@ -1,7 +1,7 @@
 package io.raftlock.bench.compare;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

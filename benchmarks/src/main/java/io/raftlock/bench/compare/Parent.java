@@ -1,6 +1,7 @@
 package io.raftlock.bench.compare;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -11,7 +11,6 @@ import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionListener;
-import io.raftlock.harness.host.Await;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -71,9 +70,8 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            defaultValue = "20",
             description = "how often (default: ${DEFAULT-VALUE})")
-    private int runs;
+    private int runs = 20;
 
     @Option(
             names = "--members",
@@ -207,7 +205,7 @@ public final class FailoverCommand implements Callable<Integer> {
 
     private static long gap(Fault fault, PeerSystem system, Servers servers, GrantWatch watch)
             throws IOException, InterruptedException {
-        awaitGrants(watch);
+        watch.awaitGrants(SERVICE_BOUND);
         int leader = Leaders.await(system, servers);
         TimeUnit.MILLISECONDS.sleep(STEADY_MILLIS);
         watch.forget();
@@ -227,16 +225,11 @@ public final class FailoverCommand implements Callable<Integer> {
             }
         }
         TimeUnit.MILLISECONDS.sleep(STEADY_MILLIS);
-        awaitGrants(watch);
+        watch.awaitGrants(SERVICE_BOUND);
         long gap = watch.longestGapNanos();
         servers.restore(leader);
         TimeUnit.MILLISECONDS.sleep(RESTARTED_MILLIS);
         return gap;
-    }
-
-    private static void awaitGrants(GrantWatch watch) {
-        long now = System.nanoTime();
-        Await.until("all clients have locks", SERVICE_BOUND, () -> watch.allGrantedAfter(now));
     }
 
     private Peer client(PeerSystem system, Servers servers, int number) {

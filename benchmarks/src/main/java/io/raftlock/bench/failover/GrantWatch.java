@@ -1,8 +1,10 @@
 package io.raftlock.bench.failover;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.peer.PeerLock;
+import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Daemons;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -44,9 +46,15 @@ final class GrantWatch implements AutoCloseable {
         }
     }
 
-    /** Whether each client has had a grant after that moment. */
-    boolean allGrantedAfter(long nanos) {
-        return all.stream().allMatch(grants -> grants.stream().anyMatch(at -> at - nanos > 0));
+    /** Waits until each client has had a grant after this call. */
+    void awaitGrants(Duration bound) {
+        long now = System.nanoTime();
+        Await.until(
+                "all clients have locks",
+                bound,
+                () ->
+                        all.stream()
+                                .allMatch(grants -> grants.stream().anyMatch(at -> at - now > 0)));
     }
 
     /** Returns the longest time between two grants of one client, in nanoseconds. */

@@ -99,7 +99,7 @@ final class MembersRun {
             changeAll(new ClusterOperator(endpoints, SECRET), watch);
             // A session whose client does not find the cluster ends with its TTL.
             TimeUnit.MILLISECONDS.sleep(TTL.toMillis() + STEADY_MILLIS);
-            awaitGrants(watch);
+            watch.awaitGrants(CHANGE_BOUND);
             int locksLost = (int) held.stream().filter(grant -> !grant.isHeld()).count();
             return new MembersReport(
                     changes, sessionsLost.get(), locksLost, disorder.get(), wrongExits);
@@ -182,7 +182,7 @@ final class MembersRun {
             GrantWatch watch)
             throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(STEADY_MILLIS);
-        awaitGrants(watch);
+        watch.awaitGrants(CHANGE_BOUND);
         watch.forget();
         for (NodeProcess node : started) {
             node.start();
@@ -191,7 +191,7 @@ final class MembersRun {
         long begin = System.nanoTime();
         operator.change(change, CHANGE_BOUND, answer -> {});
         Duration took = Duration.ofNanos(System.nanoTime() - begin);
-        awaitGrants(watch);
+        watch.awaitGrants(CHANGE_BOUND);
         Duration longestWait = Duration.ofNanos(watch.longestGapNanos());
         changes.add(new MembersReport.Change(name(change), took, longestWait));
         out.printf(
@@ -205,11 +205,6 @@ final class MembersRun {
         } catch (IOException notYet) {
             return false;
         }
-    }
-
-    private static void awaitGrants(GrantWatch watch) {
-        long now = System.nanoTime();
-        Await.until("all callers have locks", CHANGE_BOUND, () -> watch.allGrantedAfter(now));
     }
 
     private void awaitRemoved(String id) {

@@ -1,7 +1,7 @@
 package io.raftlock.bench.load;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.peer.PeerLock;
+import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.List;

@@ -57,25 +57,22 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "4",
             description =
                     "clients, each with its own session and connection, that the callers are spread"
                             + " over (default: ${DEFAULT-VALUE})")
-    private int clientCount;
+    private int clientCount = 4;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "5",
             description = "load before each measurement (default: ${DEFAULT-VALUE})")
-    private int warmUpSeconds;
+    private int warmUpSeconds = 5;
 
     @Option(
             names = "--measure",
             paramLabel = "SECONDS",
-            defaultValue = "10",
             description = "length of each measurement (default: ${DEFAULT-VALUE})")
-    private int measureSeconds;
+    private int measureSeconds = 10;
 
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {

@@ -4,44 +4,13 @@ import java.util.List;
 
 /** The systems that can be compared. */
 public enum PeerSystem {
-    RAFT_LOCK("raft-lock", true) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return RaftLockPeer.connect(endpoints, "bench-" + number);
-        }
-    },
+    RAFT_LOCK("raft-lock", true),
     /** Its lock is not fair. */
-    REDISSON("Redisson on Redis", true) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return RedissonPeer.connect(endpoints, false);
-        }
-    },
-    REDISSON_FAIR("Redisson's fair lock", true) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return RedissonPeer.connect(endpoints, true);
-        }
-    },
-    HAZELCAST("Hazelcast CP", false) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return HazelcastPeer.connect(endpoints);
-        }
-    },
-    ZOOKEEPER("Curator on ZooKeeper", false) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return CuratorPeer.connect(endpoints);
-        }
-    },
-    ETCD("jetcd on etcd", true) {
-        @Override
-        public Peer connect(List<String> endpoints, int number) {
-            return EtcdPeer.connect(endpoints);
-        }
-    };
-
+    REDISSON("Redisson on Redis", true),
+    REDISSON_FAIR("Redisson's fair lock", true),
+    HAZELCAST("Hazelcast CP", false),
+    ZOOKEEPER("Curator on ZooKeeper", false),
+    ETCD("jetcd on etcd", true);
     private final String label;
     private final boolean async;
 
@@ -65,12 +34,20 @@ public enum PeerSystem {
         return this != HAZELCAST;
     }
 
-
     /**
      * Makes a client.
      *
      * @param endpoints host:port of each server
      * @param number of the client, for its name
      */
-    public abstract Peer connect(List<String> endpoints, int number);
+    public Peer connect(List<String> endpoints, int number) {
+        return switch (this) {
+            case RAFT_LOCK -> RaftLockPeer.connect(endpoints, "bench-" + number);
+            case REDISSON -> RedissonPeer.connect(endpoints, false);
+            case REDISSON_FAIR -> RedissonPeer.connect(endpoints, true);
+            case HAZELCAST -> HazelcastPeer.connect(endpoints);
+            case ZOOKEEPER -> CuratorPeer.connect(endpoints);
+            case ETCD -> EtcdPeer.connect(endpoints);
+        };
+    }
 }

@@ -1,9 +1,9 @@
 package io.raftlock.bench.scale;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
+import io.raftlock.harness.host.Daemons;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.raftlock.bench.scale;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Daemons;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

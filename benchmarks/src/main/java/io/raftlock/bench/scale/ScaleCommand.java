@@ -37,104 +37,91 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--idle",
             paramLabel = "N",
-            defaultValue = "1",
             description = "clusters that do nothing (default: ${DEFAULT-VALUE})")
-    private int idle;
+    private int idle = 1;
 
     @Option(
             names = "--sessions",
             paramLabel = "N",
-            defaultValue = "100000",
             description = "that do nothing but live (default: ${DEFAULT-VALUE})")
-    private int sessions;
+    private int sessions = 100_000;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
-            defaultValue = "15000",
             description =
                     "of these sessions, which send as many keep-alives as all would; a process may"
                             + " have as many as files (default: ${DEFAULT-VALUE})")
-    private int connections;
+    private int connections = 15_000;
 
     @Option(
             names = "--locks",
             paramLabel = "N",
-            defaultValue = "1000000",
             description =
                     "held at once; with snapshots and restarts of nodes (default: ${DEFAULT-VALUE})")
-    private int locks;
+    private int locks = 1_000_000;
 
     @Option(
             names = "--lists",
             paramLabel = "N",
-            defaultValue = "1000000",
             description =
                     "held locks that \"raft-lock locks\" pages through beside acquires (default: ${DEFAULT-VALUE})")
-    private int listed;
+    private int listed = 1_000_000;
 
     @Option(
             names = "--list-pairs",
             paramLabel = "N",
-            defaultValue = "4",
             description = "of measurements with and without lists (default: ${DEFAULT-VALUE})")
-    private int listPairs;
+    private int listPairs = 4;
 
     @Option(
             names = "--waiters",
             paramLabel = "N",
-            defaultValue = "10000",
             description =
                     "for one lock that goes from owner to owner; with ten and with a tenth too"
                             + " (default: ${DEFAULT-VALUE})")
-    private int waiters;
+    private int waiters = 10_000;
 
     @Option(
             names = "--crowd",
             paramLabel = "N",
-            defaultValue = "100000",
             description =
                     "readers or waiters of one lock, while the processor time of each log entry is"
                             + " measured (default: ${DEFAULT-VALUE})")
-    private int crowd;
+    private int crowd = 100_000;
 
     @Option(
             names = "--crowd-clients",
             paramLabel = "N",
-            defaultValue = "8",
             description = "clients that share the crowd (default: ${DEFAULT-VALUE})")
-    private int crowdClients;
+    private int crowdClients = 8;
 
     @Option(
             names = "--names",
             paramLabel = "N",
-            defaultValue = "5000000",
             description = "locked and unlocked once each (default: ${DEFAULT-VALUE})")
-    private int names;
+    private int names = 5_000_000;
 
     @Option(
             names = "--growth-locks",
             paramLabel = "N",
-            defaultValue = "1000000",
             description =
                     "held while another is acquired and released again and again; measured with"
                             + " none, a hundredth and a tenth too (default: ${DEFAULT-VALUE})")
-    private int growthLocks;
+    private int growthLocks = 1_000_000;
 
     @Option(
             names = "--growth-sessions",
             paramLabel = "N",
-            defaultValue = "10000",
             description = "as --growth-locks, of sessions (default: ${DEFAULT-VALUE})")
-    private int growthSessions;
+    private int growthSessions = 10_000;
 
     @Option(
             names = "--growth-waiters",
             paramLabel = "N",
-            defaultValue = "10000",
             description =
                     "as --growth-locks, of waiters for one other lock (default: ${DEFAULT-VALUE})")
-    private int growthWaiters;
+    private int growthWaiters = 10_000;
 
     @Option(
             names = "--folder",

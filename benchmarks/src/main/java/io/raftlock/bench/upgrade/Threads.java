@@ -1,6 +1,7 @@
 package io.raftlock.bench.upgrade;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,15 +11,16 @@ final class Threads {
 
     static <T> CompletableFuture<T> start(Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Daemons.start("caller", 
-                        () -> {
-                            try {
-                                result.complete(task.call());
-                            } catch (Exception | LinkageError e) {
-                                result.completeExceptionally(e);
-                            }
-                        });
-        
+        Daemons.start(
+                "caller",
+                () -> {
+                    try {
+                        result.complete(task.call());
+                    } catch (Exception | LinkageError e) {
+                        result.completeExceptionally(e);
+                    }
+                });
+
         return result;
     }
 }

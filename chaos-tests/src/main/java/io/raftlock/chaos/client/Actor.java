@@ -86,8 +86,10 @@ final class Actor {
         return random.nextLong(TimeUnit.MILLISECONDS.toNanos(mostMillis) + 1);
     }
 
-/** Returns a random timeout from one millisecond up to a limit. */
-Duration randomTimeout(int mostMillis) { return Duration.ofMillis(1 + random.nextInt(mostMillis)); }
+    /** Returns a random timeout from one millisecond up to a limit. */
+    Duration randomTimeout(int mostMillis) {
+        return Duration.ofMillis(1 + random.nextInt(mostMillis));
+    }
 
     /** Waits as long as the actor's rate limit for acquires requires. */
     void awaitTurn() {
@@ -101,13 +103,16 @@ Duration randomTimeout(int mostMillis) { return Duration.ofMillis(1 + random.nex
         return take(action, lock, 0, with -> acquire.with(with).map(Actor::taken));
     }
 
-/** Waits for a lock without a time limit, and reports the call under that name. */
-Optional<Holding> lock(DistributedLock lock, String name) { return acquire(Action.LOCK, name, with -> Optional.of(lock.acquire(with))); }
+    /** Waits for a lock without a time limit, and reports the call under that name. */
+    Optional<Holding> lock(DistributedLock lock, String name) {
+        return acquire(Action.LOCK, name, with -> Optional.of(lock.acquire(with)));
+    }
 
-/** Tries a lock, and reports the call under that name. */
-Optional<Holding> tryLock(DistributedLock lock, String name, Duration timeout) {
-Action action = timeout.isZero() ? Action.TRY_LOCK : Action.TIMED_LOCK;
-return acquire(action, name, with -> lock.tryAcquire(timeout, with)); }
+    /** Tries a lock, and reports the call under that name. */
+    Optional<Holding> tryLock(DistributedLock lock, String name, Duration timeout) {
+        Action action = timeout.isZero() ? Action.TRY_LOCK : Action.TIMED_LOCK;
+        return acquire(action, name, with -> lock.tryAcquire(timeout, with));
+    }
 
     /** Acquires a lock for this thread, which does not hold it, and reports the call. */
     Optional<Holding> acquireForThread(Action action, DistributedLock lock, ThreadAcquire acquire) {

@@ -1,8 +1,8 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.store.StoreRequest;
+import io.raftlock.harness.host.Daemons;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -155,5 +155,4 @@ final class ClientLife {
             throw new IllegalStateException("this thread must not be interrupted", e);
         }
     }
-
 }

@@ -1,16 +1,14 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.Victim;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.store.StoreDesk;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,7 +164,7 @@ public final class ClientProcess implements Victim, AutoCloseable {
 
     /** Returns the error output of all lives. */
     public String errors() {
-return Unchecked.get(() -> Files.exists(errorFile()) ? Files.readString(errorFile()) : "");
+        return Unchecked.get(() -> Files.exists(errorFile()) ? Files.readString(errorFile()) : "");
     }
 
     /** Kills the process if it runs. */
@@ -185,8 +183,8 @@ return Unchecked.get(() -> Files.exists(errorFile()) ? Files.readString(errorFil
         ProcessBuilder builder = new ProcessBuilder(command(settings));
         builder.environment().putAll(setup.environment());
         builder.redirectError(ProcessBuilder.Redirect.appendTo(errorFile().toFile()));
-Unchecked.run(() -> Files.createDirectories(setup.folder()));
-return Unchecked.get(builder::start);
+        Unchecked.run(() -> Files.createDirectories(setup.folder()));
+        return Unchecked.get(builder::start);
     }
 
     private List<String> command(ClientSettings settings) {

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.store.StoreAnswer;
+import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,20 +102,12 @@ final class ClientProgram {
     /** Waits for the actors to finish. Closing the clients wakes up those that wait for a lock. */
     private void finish() {
         try {
-            join(FINISH_BOUND);
+            Daemons.joinAll(actors, FINISH_BOUND);
             boolean closed = clients.closeAll(CLOSE_BOUND);
-            boolean ended = join(FINISH_BOUND);
+            boolean ended = Daemons.joinAll(actors, FINISH_BOUND);
             Runtime.getRuntime().halt(closed && ended ? 0 : ClientMain.STUCK);
         } catch (InterruptedException e) {
             Runtime.getRuntime().halt(ClientMain.STUCK);
         }
-    }
-
-    private boolean join(Duration bound) throws InterruptedException {
-        long deadline = System.nanoTime() + bound.toNanos();
-        for (Thread actor : actors) {
-            actor.join(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
-        }
-        return actors.stream().noneMatch(Thread::isAlive);
     }
 }

@@ -1,6 +1,5 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.client.DistributedLock;
 
 import java.time.Duration;
@@ -14,7 +13,6 @@ final class FencedMutex extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 100;
     private static final String LONG = "/long";
     private static final int THOUSAND = 1_000;
-
 
     FencedMutex(Actor actor, WatchedClient client) {
         super(actor, client);
@@ -35,8 +33,7 @@ final class FencedMutex extends ClientWorkload {
     private void holdForLong() {
         DistributedLock lock = client.lock(actor.spec().lockPrefix() + LONG);
         actor.awaitTurn();
-        Optional<Holding> taken =
-                actor.lock(lock, lock.name());
+        Optional<Holding> taken = actor.lock(lock, lock.name());
         client.look();
         taken.ifPresent(
                 holding -> {
@@ -59,8 +56,7 @@ final class FencedMutex extends ClientWorkload {
         actor.awaitTurn();
         return switch (actor.random().nextInt(3)) {
             case 0 -> actor.lock(lock, name);
-            case 1 ->
-                    actor.tryLock(lock, name, Duration.ZERO);
+            case 1 -> actor.tryLock(lock, name, Duration.ZERO);
             default -> actor.tryLock(lock, name, actor.randomTimeout(LONGEST_WAIT_MILLIS));
         };
     }

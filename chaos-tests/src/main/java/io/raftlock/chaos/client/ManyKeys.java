@@ -1,6 +1,5 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.client.DistributedLock;
 
 import java.time.Duration;
@@ -31,8 +30,7 @@ final class ManyKeys implements Workload {
         actor.awaitTurn();
         WatchedClient client = sessions.get(actor.random().nextInt(sessions.size()));
         DistributedLock lock = client.lock(actor.randomLock());
-        Optional<Holding> taken =
-                actor.tryLock(lock, lock.name(), Duration.ZERO);
+        Optional<Holding> taken = actor.tryLock(lock, lock.name(), Duration.ZERO);
         client.look();
         taken.ifPresent(holdings::addLast);
         if (holdings.size() > HELD) {

@@ -48,10 +48,8 @@ final class QueueWorkload extends ClientWorkload {
             case 2 ->
                     actor.acquire(
                             Action.TIMED_LOCK, lock.name(), with -> orTimeout(lock, with, millis));
-            case 3 ->
-                    actor.tryLock(lock, lock.name(), Duration.ofMillis(millis));
-            default ->
-                    actor.lock(lock, lock.name());
+            case 3 -> actor.tryLock(lock, lock.name(), Duration.ofMillis(millis));
+            default -> actor.lock(lock, lock.name());
         };
     }
 

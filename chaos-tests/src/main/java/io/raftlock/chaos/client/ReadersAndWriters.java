@@ -14,7 +14,6 @@ import java.util.Optional;
 final class ReadersAndWriters extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 50;
 
-
     ReadersAndWriters(Actor actor, LockClients clients) {
         super(actor, clients.open());
     }

@@ -18,7 +18,6 @@ final class Reentry extends ClientWorkload {
     private static final int MOST_AGAIN = 3;
     private static final int LONGEST_WAIT_MILLIS = 100;
 
-
     Reentry(Actor actor, WatchedClient client) {
         super(actor, client);
     }

@@ -18,7 +18,6 @@ final class ResizedPermits extends ClientWorkload {
     private static final int MOST = 6;
     private static final int LONGEST_WAIT_MILLIS = 100;
 
-
     ResizedPermits(Actor actor, LockClients clients) {
         super(actor, clients.open());
     }

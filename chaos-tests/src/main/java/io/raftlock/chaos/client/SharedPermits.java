@@ -19,7 +19,6 @@ final class SharedPermits extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 100;
     private static final int LONGEST_EXTENSION_MILLIS = 150;
 
-
     SharedPermits(Actor actor, LockClients clients) {
         super(actor, clients.open());
     }

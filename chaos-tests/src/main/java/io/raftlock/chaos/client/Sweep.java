@@ -1,6 +1,5 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.client.DistributedLock;
 
 import java.time.Duration;
@@ -37,8 +36,7 @@ final class Sweep extends ClientWorkload {
 
     private void takeAndFree(DistributedLock lock) {
         actor.awaitTurn();
-        Optional<Holding> taken =
-                actor.tryLock(lock, lock.name(), Duration.ZERO);
+        Optional<Holding> taken = actor.tryLock(lock, lock.name(), Duration.ZERO);
         taken.ifPresent(Holding::release);
     }
 }

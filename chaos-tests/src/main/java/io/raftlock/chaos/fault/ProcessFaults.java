@@ -6,6 +6,7 @@ import io.raftlock.chaos.host.ProcessControl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Faults of processes as a whole. Owned by the driver's thread. */
 final class ProcessFaults {
@@ -129,21 +130,17 @@ final class ProcessFaults {
         };
     }
 
-    private interface OfProcess {
-        void on(long pid);
-    }
-
     private final class Standing implements ActiveFault {
         private final List<Victim> victims;
         private final List<Long> pids;
         private final List<String> states = new ArrayList<>();
-        private final OfProcess resume;
+        private final LongConsumer resume;
 
-        Standing(List<Victim> all, OfProcess pause, OfProcess resume) {
+        Standing(List<Victim> all, LongConsumer pause, LongConsumer resume) {
             victims = all.stream().filter(Victim::isRunning).toList();
             pids = victims.stream().map(Victim::pid).toList();
             this.resume = resume;
-            pids.forEach(pause::on);
+            pids.forEach(pause::accept);
             pids.forEach(pid -> states.add(stateOf(pid)));
         }
 
@@ -157,7 +154,7 @@ final class ProcessFaults {
             for (int i = 0; i < pids.size(); i++) {
                 // If another fault has killed it meanwhile, this is another process.
                 if (victims.get(i).isRunning() && victims.get(i).pid() == pids.get(i)) {
-                    resume.on(pids.get(i));
+                    resume.accept(pids.get(i));
                 }
             }
             boolean allStood =

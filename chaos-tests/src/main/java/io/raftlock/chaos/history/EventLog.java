@@ -2,6 +2,7 @@ package io.raftlock.chaos.history;
 
 import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.Unchecked;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedWriter;
@@ -44,8 +45,9 @@ public final class EventLog implements AutoCloseable {
      * @throws UncheckedIOException if the file exists or cannot be created
      */
     public EventLog(Path file) {
-out = Unchecked.get(() -> Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW));
-        writer = Daemons.create("event-log", this::writeAll); writer.start();
+        out = Unchecked.get(() -> Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW));
+        writer = Daemons.create("event-log", this::writeAll);
+        writer.start();
     }
 
     /**

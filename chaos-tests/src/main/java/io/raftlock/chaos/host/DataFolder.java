@@ -1,7 +1,7 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Folders;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,7 +112,6 @@ public final class DataFolder {
         isLost = false;
     }
 
-
     private void lose(Unchecked.Action how) {
         if (isLost) {
             throw new IllegalStateException(folder + " is lost already");
@@ -120,7 +119,6 @@ public final class DataFolder {
         Unchecked.run(how);
         isLost = true;
     }
-
 
     /** Has the configuration name another directory. */
     private void rename(Path from, Path to) throws IOException {

@@ -1,11 +1,10 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.ProcessIdentity;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,14 +44,16 @@ final class DutyCycle implements AutoCloseable {
         ProcessIdentity process =
                 ProcessIdentity.of(pid)
                         .orElseThrow(() -> new IllegalStateException("no process " + pid));
-        Process shell = Unchecked.get(new ProcessBuilder("sh", "-c", SCRIPT.formatted(pid))
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            ::start); DutyCycle cycle = new DutyCycle(process, percent, shell);
-            
-            cycle.thread.start();
-            return cycle;
-        
+        Process shell =
+                Unchecked.get(
+                        new ProcessBuilder("sh", "-c", SCRIPT.formatted(pid))
+                                        .redirectErrorStream(true)
+                                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                                ::start);
+        DutyCycle cycle = new DutyCycle(process, percent, shell);
+
+        cycle.thread.start();
+        return cycle;
     }
 
     /** Returns for how long the process has been stopped so far. */

@@ -1,8 +1,7 @@
 package io.raftlock.chaos.host;
 
 import io.raftlock.harness.host.Unchecked;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +33,7 @@ public final class FsShim implements Shim {
     public FsShim(NativeTools tools, Path file, Path folder) {
         library = tools.fsShim();
         this.file = file.toAbsolutePath();
-this.folder = Unchecked.get(() -> folder.toRealPath());
+        this.folder = Unchecked.get(() -> folder.toRealPath());
         numbers = SharedNumbers.create(file);
     }
 

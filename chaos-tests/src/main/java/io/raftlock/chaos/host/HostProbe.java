@@ -4,6 +4,7 @@ import io.raftlock.harness.host.Cleanup;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.Reason;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,11 +38,6 @@ public final class HostProbe {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** What is done once; it throws if it cannot be done. */
-    interface Trial {
-        void run() throws IOException;
     }
 
     private Capabilities tryAll() {
@@ -94,7 +90,7 @@ public final class HostProbe {
         }
     }
 
-    private void attempt(Capability capability, Trial trial) {
+    private void attempt(Capability capability, Unchecked.Action trial) {
         try {
             trial.run();
         } catch (IOException | RuntimeException e) {
@@ -102,7 +98,7 @@ public final class HostProbe {
         }
     }
 
-    private void after(Capability needed, Capability capability, Trial trial) {
+    private void after(Capability needed, Capability capability, Unchecked.Action trial) {
         if (missing.containsKey(needed)) {
             missing.put(capability, missing.get(needed));
         } else {

@@ -1,6 +1,5 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Cgroups;
 import io.raftlock.harness.host.Cleanup;
@@ -9,9 +8,8 @@ import io.raftlock.harness.host.ProcessStat;
 import io.raftlock.harness.host.ProgramFailedException;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.TearDown;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,7 +52,7 @@ public final class ProcessControl implements AutoCloseable {
      * exit code is left.
      */
     public char state(long pid) {
-return Unchecked.get(() -> ProcessStat.of(pid).state());
+        return Unchecked.get(() -> ProcessStat.of(pid).state());
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Cleanup;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 
 /** Does what can be done to processes, once, to one that sleeps. */
@@ -18,9 +16,8 @@ final class ProcessTrials implements AutoCloseable {
     }
 
     static ProcessTrials start(Cleanup cleanup) {
-Process sleeper = Unchecked.get(() -> new ProcessBuilder("sleep", "60").start());
-return new ProcessTrials(
-                    sleeper, new ProcessControl(cleanup, new Capabilities(Map.of())));
+        Process sleeper = Unchecked.get(() -> new ProcessBuilder("sleep", "60").start());
+        return new ProcessTrials(sleeper, new ProcessControl(cleanup, new Capabilities(Map.of())));
     }
 
     long pid() {

@@ -1,7 +1,7 @@
 package io.raftlock.chaos.ledger;
 
 import io.raftlock.harness.host.Unchecked;
-import java.io.IOException;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -25,6 +25,6 @@ public record JournalFile(Path file) implements JournalSource {
      */
     @Override
     public Iterator<Recorded> open() {
-return Unchecked.get(() -> Journal.open(file));
+        return Unchecked.get(() -> Journal.open(file));
     }
 }

@@ -58,11 +58,6 @@ public final class LoopbackNetwork implements Network {
     }
 
     @Override
-    public Set<Ability> abilities() {
-        return ABILITIES;
-    }
-
-    @Override
     public Host host(String name) {
         Host found = hosts.get(name);
         if (found == null) {

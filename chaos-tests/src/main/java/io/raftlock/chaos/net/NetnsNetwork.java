@@ -62,11 +62,6 @@ public final class NetnsNetwork implements Network {
     }
 
     @Override
-    public Set<Ability> abilities() {
-        return EnumSet.copyOf(abilities);
-    }
-
-    @Override
     public Host host(String name) {
         Port port = port(name);
         return new Host(name, port.address(), hostsFile, NetnsLayout.prefix(port.namespace()));

@@ -25,9 +25,6 @@ public interface Network extends AutoCloseable {
         THROTTLE
     }
 
-    /** Returns what this network can do; calls for anything else throw. */
-    Set<Ability> abilities();
-
     /**
      * Returns the host.
      *

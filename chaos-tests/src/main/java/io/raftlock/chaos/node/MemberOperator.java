@@ -1,7 +1,5 @@
 package io.raftlock.chaos.node;
 
-import io.raftlock.harness.host.Daemons;
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.MemberChanges;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.MemberChange;
@@ -9,13 +7,14 @@ import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +61,19 @@ public final class MemberOperator implements MemberChanges, AutoCloseable {
         events.accept(new MemberChange(System.nanoTime(), node, change, Stage.REQUESTED, ""));
         List<String> arguments = new ArrayList<>(List.of(change.toString(), node));
         arguments.addAll(nodes);
-        Process next = Unchecked.get(new ProcessBuilder(
-                                    host.java(Programs.SMALL_JVM, MemberProgram.class, arguments))
-                            .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
-                            ::start); program = next;
-            started.accept(next.pid());
-            Daemons.start("member-operator", () -> read(next));
-        
+        Process next =
+                Unchecked.get(
+                        new ProcessBuilder(
+                                                host.java(
+                                                        Programs.SMALL_JVM,
+                                                        MemberProgram.class,
+                                                        arguments))
+                                        .redirectError(
+                                                ProcessBuilder.Redirect.appendTo(errors.toFile()))
+                                ::start);
+        program = next;
+        started.accept(next.pid());
+        Daemons.start("member-operator", () -> read(next));
     }
 
     private void read(Process from) {

@@ -1,10 +1,10 @@
 package io.raftlock.chaos.node;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
 import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 

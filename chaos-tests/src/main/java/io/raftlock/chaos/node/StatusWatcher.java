@@ -1,10 +1,10 @@
 package io.raftlock.chaos.node;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Host;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.Programs;
 
 import java.io.BufferedReader;

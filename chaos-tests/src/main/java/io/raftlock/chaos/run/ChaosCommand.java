@@ -51,17 +51,15 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Option(
             names = "--minutes",
-            defaultValue = "10",
             paramLabel = "N",
             description = "How long faults go on in a random run (default: ${DEFAULT-VALUE}).")
-    private int minutes;
+    private int minutes = 10;
 
     @Option(
             names = "--nodes",
-            defaultValue = "3",
             paramLabel = "N",
             description = "Nodes of the cluster: 3 or 5 (default: ${DEFAULT-VALUE}).")
-    private int nodes;
+    private int nodes = 3;
 
     @Option(
             names = "--seed",

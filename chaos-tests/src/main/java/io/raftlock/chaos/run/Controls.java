@@ -19,12 +19,11 @@ final class Controls {
     /**
      * One negative control.
      *
-     * @param bug name of the planted bug, or empty
-     * @param guarded whether the store checks fencing tokens
+     * @param bug name of the planted bug, or empty for a store that ignores fencing tokens
      * @param shownBy invariants of which at least one must be violated. Others can be violated for
      *     other reasons
      */
-    record Control(String schedule, String bug, boolean guarded, List<Integer> shownBy) {
+    record Control(String schedule, String bug, List<Integer> shownBy) {
         @Override
         public String toString() {
             return bug.isEmpty() ? "a store that accepts any token" : bug;
@@ -32,55 +31,41 @@ final class Controls {
     }
 
     /** Acknowledged entries are not on disk when the power fails. */
-    static final Control POWER =
-            new Control("control-power", "NO_SYNC", true, List.of(2, 3, 5, 6, 8));
+    static final Control POWER = new Control("control-power", "NO_SYNC", List.of(2, 3, 5, 6, 8));
 
     /** A retried request takes effect again. */
     static final Control RETRIES =
-            new Control("control-retries", "REQUESTS_ARE_NOT_REMEMBERED", true, List.of(5, 6, 8));
+            new Control("control-retries", "REQUESTS_ARE_NOT_REMEMBERED", List.of(5, 6, 8));
 
     static final List<Control> ALL =
             List.of(
                     POWER,
                     RETRIES,
-                    new Control("paused-clients", "", false, List.of(4)),
-                    new Control("control-reads", "READS_ARE_OF_LOCAL_STATE", true, List.of(2)),
+                    new Control("paused-clients", "", List.of(4)),
+                    new Control("control-reads", "READS_ARE_OF_LOCAL_STATE", List.of(2)),
+                    new Control("control-waiters", "WAITS_OUTLIVE_THEIR_SESSION", List.of(8, 12)),
                     new Control(
-                            "control-waiters", "WAITS_OUTLIVE_THEIR_SESSION", true, List.of(8, 12)),
+                            "control-expiry", "AN_EXPIRY_IS_NOT_CHECKED_AGAIN", List.of(2, 5, 8)),
                     new Control(
-                            "control-expiry",
-                            "AN_EXPIRY_IS_NOT_CHECKED_AGAIN",
-                            true,
-                            List.of(2, 5, 8)),
-                    new Control(
-                            "control-permits",
-                            "A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY",
-                            true,
-                            List.of(11)),
+                            "control-permits", "A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY", List.of(11)),
                     new Control(
                             "control-resizes",
                             "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
-                            true,
                             List.of(11)),
-                    new Control("control-latches", "A_LATCH_OPENS_EARLY", true, List.of(21)),
+                    new Control("control-latches", "A_LATCH_OPENS_EARLY", List.of(21)),
                     new Control(
                             "control-sets",
                             "A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN",
-                            true,
                             List.of(11)),
-                    new Control(
-                            "control-sets", "A_DETACHED_HOLD_ENDS_AT_ONCE", true, List.of(11, 20)),
-                    new Control(
-                            "control-disk", "WIPED_NODES_VOTE_AGAIN", true, List.of(2, 3, 5, 8)),
+                    new Control("control-sets", "A_DETACHED_HOLD_ENDS_AT_ONCE", List.of(11, 20)),
+                    new Control("control-disk", "WIPED_NODES_VOTE_AGAIN", List.of(2, 3, 5, 8)),
                     new Control(
                             "control-recalls",
                             "A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL",
-                            true,
                             List.of(23)),
                     new Control(
                             "control-leases",
                             "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
-                            true,
                             List.of(22)));
 
     private Controls() {}
@@ -121,7 +106,7 @@ final class Controls {
         Path own = RunFolders.fresh(folder, "control-" + ALL.indexOf(control));
         ChaosRun.Result result =
                 ChaosRun.run(
-                        new RunOptions(schedule, layout, control.bug, control.guarded, own),
+                        new RunOptions(schedule, layout, control.bug, !control.bug.isEmpty(), own),
                         machine,
                         out);
         out.printf(

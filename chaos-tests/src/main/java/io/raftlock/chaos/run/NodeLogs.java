@@ -1,13 +1,11 @@
 package io.raftlock.chaos.run;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.fault.NodeFacts;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.node.ChaosNode;
 import io.raftlock.chaos.node.StatusWatcher;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,11 +46,11 @@ final class NodeLogs implements NodeFacts {
 
     @Override
     public long loadedSnapshot(String node) {
-String log = Unchecked.get(() -> Files.readString(logFile(node)));
-return LOADED.matcher(log)
-                    .results()
-                    .reduce((first, second) -> second)
-                    .map((MatchResult match) -> Long.parseLong(match.group(1)))
-                    .orElse(0L);
+        String log = Unchecked.get(() -> Files.readString(logFile(node)));
+        return LOADED.matcher(log)
+                .results()
+                .reduce((first, second) -> second)
+                .map((MatchResult match) -> Long.parseLong(match.group(1)))
+                .orElse(0L);
     }
 }

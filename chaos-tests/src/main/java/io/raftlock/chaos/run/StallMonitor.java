@@ -1,8 +1,8 @@
 package io.raftlock.chaos.run;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Part;
+import io.raftlock.harness.host.Daemons;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.store;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

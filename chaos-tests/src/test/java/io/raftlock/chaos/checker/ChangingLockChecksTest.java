@@ -27,7 +27,6 @@ class ChangingLockChecksTest {
         run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
-
     // -- semaphores
 
     /** Takes permits of a semaphore that had three. The client believes in them until some time. */

@@ -1,20 +1,17 @@
 package io.raftlock.chaos.checker;
 
-import static io.raftlock.chaos.checker.Claims.waited;
-import static io.raftlock.chaos.checker.Claims.held;
 import static io.raftlock.chaos.checker.Claims.claim;
+import static io.raftlock.chaos.checker.Claims.found;
+import static io.raftlock.chaos.checker.Claims.held;
+import static io.raftlock.chaos.checker.Claims.waited;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.ledger.Deferrals;
-import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
-import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
@@ -26,7 +23,6 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks of lock sets and detached holds (invariants 19 and 20, and what others say of them). */
 class LockSetChecksTest {
@@ -39,13 +35,9 @@ class LockSetChecksTest {
         run.log().append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
     }
 
-
-
-
     private static long unfair(List<LoggedHold> holds, List<LoggedWait> waits) {
-        Findings findings = new Findings(19, "waits");
-        LockSetCheck.check(holds, waits, Set.of(), new Deferrals(), findings);
-        return findings.result().found();
+        return found(
+                findings -> LockSetCheck.check(holds, waits, Set.of(), new Deferrals(), findings));
     }
 
     @Test
@@ -93,7 +85,6 @@ class LockSetChecksTest {
         believeInSet("B", 60, 70, "b", "c");
         run.assertAnswersPass();
     }
-
 
     // -- detached holds
 

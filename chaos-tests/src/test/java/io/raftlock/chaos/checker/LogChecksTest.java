@@ -1,6 +1,11 @@
 package io.raftlock.chaos.checker;
 
-import io.raftlock.protocol.LockMode;
+import static io.raftlock.chaos.checker.Claims.exclusions;
+import static io.raftlock.chaos.checker.Claims.found;
+import static io.raftlock.chaos.ledger.EndReason.CANCELLED;
+import static io.raftlock.chaos.ledger.EndReason.GRANTED;
+import static io.raftlock.chaos.ledger.EndReason.NONE;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
@@ -8,10 +13,8 @@ import io.raftlock.chaos.ledger.Deferrals;
 import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
-import io.raftlock.chaos.ledger.Sharing;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 
 import org.junit.jupiter.api.Test;
@@ -35,63 +38,48 @@ class LogChecksTest {
         return Claims.claim(number, LockMode.MUTEX);
     }
 
-    private static long found(Findings findings) {
-        return findings.result().found();
+    private static long wrongTokens(LoggedHold... holds) {
+        return found(findings -> TokenCheck.checkLog(List.of(holds), findings));
+    }
+
+    private static long overtaken(LoggedWait... waits) {
+        return found(findings -> QueueCheck.checkOrder(List.of(waits), Set.of(), findings));
+    }
+
+    private static long missedWakeUps(LoggedWait wait, List<LoggedHold> holds) {
+        return found(
+                findings ->
+                        QueueCheck.checkWakeUps(List.of(wait), holds, new Deferrals(), findings));
     }
 
     @Test
     void aHoldMayBeginWhereTheOneBeforeEndsAndNotEarlier() {
-        Findings good = new Findings(1, "holds");
-        LogExclusionCheck.check(List.of(held(1, 5), held(5, 9)), new Sharing(), good);
-        assertThat(found(good)).isZero();
-        Findings bad = new Findings(1, "holds");
-        LogExclusionCheck.check(List.of(held(1, 8), held(3, 4), held(7, 9)), new Sharing(), bad);
-        assertThat(found(bad)).isEqualTo(2);
+        assertThat(exclusions(held(1, 5), held(5, 9))).isZero();
+        assertThat(exclusions(held(1, 8), held(3, 4), held(7, 9))).isEqualTo(2);
     }
 
     @Test
     void aTokenIsThePositionOfItsGrantAndRises() {
-        Findings good = new Findings(3, "grants");
-        TokenCheck.checkLog(List.of(held(1, 5), held(5, 9)), good);
-        assertThat(found(good)).isZero();
-        Findings bad = new Findings(3, "grants");
-        TokenCheck.checkLog(
-                List.of(held(5, 6), new LoggedHold(claim(1), 1, 4, 7, 8, EndReason.RELEASED)), bad);
-        assertThat(found(bad)).isEqualTo(2);
+        LoggedHold misplaced = new LoggedHold(claim(1), 1, 4, 7, 8, EndReason.RELEASED);
+
+        assertThat(wrongTokens(held(1, 5), held(5, 9))).isZero();
+        assertThat(wrongTokens(held(5, 6), misplaced)).isEqualTo(2);
     }
 
     @Test
     void whoWaitsLongerIsGrantedFirstUnlessItGaveUp() {
-        Findings good = new Findings(13, "waits");
-        QueueCheck.checkOrder(
-                List.of(
-                        wait(1, 5, EndReason.CANCELLED),
-                        wait(2, 6, EndReason.GRANTED),
-                        wait(3, 6, EndReason.NONE)),
-                Set.of(),
-                good);
-        assertThat(found(good)).isZero();
-        Findings bad = new Findings(13, "waits");
-        QueueCheck.checkOrder(
-                List.of(wait(1, 9, EndReason.GRANTED), wait(2, 6, EndReason.GRANTED)),
-                Set.of(),
-                bad);
-        assertThat(found(bad)).isEqualTo(1);
+        assertThat(overtaken(wait(1, 5, CANCELLED), wait(2, 6, GRANTED), wait(3, 6, NONE)))
+                .isZero();
+        assertThat(overtaken(wait(1, 9, GRANTED), wait(2, 6, GRANTED))).isEqualTo(1);
     }
 
     @Test
     void aLockThatIsFreeHasNobodyWaiting() {
         List<LoggedHold> holds = List.of(held(1, 5), held(8, 9));
-        Findings good = new Findings(13, "waits");
-        QueueCheck.checkWakeUps(
-                List.of(wait(2, 4, EndReason.CANCELLED)), holds, new Deferrals(), good);
-        QueueCheck.checkWakeUps(
-                List.of(wait(6, 8, EndReason.GRANTED)), holds, new Deferrals(), good);
-        assertThat(found(good)).isZero();
-        Findings bad = new Findings(13, "waits");
-        QueueCheck.checkWakeUps(
-                List.of(wait(2, 8, EndReason.GRANTED)), holds, new Deferrals(), bad);
-        assertThat(found(bad)).isEqualTo(1);
+
+        assertThat(missedWakeUps(wait(2, 4, CANCELLED), holds)).isZero();
+        assertThat(missedWakeUps(wait(6, 8, GRANTED), holds)).isZero();
+        assertThat(missedWakeUps(wait(2, 8, GRANTED), holds)).isEqualTo(1);
     }
 
     @Test
@@ -162,15 +150,11 @@ class LogChecksTest {
 
     @Test
     void aRestoredReservationHasTheTokenFromBeforeTheCancelledTakeUp() {
-        LoggedHold cancelled = new LoggedHold(held(5, 7).claim(), 0, 5, 5, 7, EndReason.CANCELLED);
+        LoggedHold cancelled = new LoggedHold(held(5, 7).claim(), 0, 5, 5, 7, CANCELLED);
         LockName lock = cancelled.claim().name();
-        Findings good = new Findings(3, "grants");
-        TokenCheck.checkLog(
-                List.of(held(1, 5), cancelled, LoggedHold.reservation(lock, 1, 7)), good);
-        assertThat(found(good)).isZero();
-        Findings bad = new Findings(3, "grants");
-        TokenCheck.checkLog(
-                List.of(held(1, 5), cancelled, LoggedHold.reservation(lock, 5, 7)), bad);
-        assertThat(found(bad)).isEqualTo(1);
+
+        assertThat(wrongTokens(held(1, 5), cancelled, LoggedHold.reservation(lock, 1, 7))).isZero();
+        assertThat(wrongTokens(held(1, 5), cancelled, LoggedHold.reservation(lock, 5, 7)))
+                .isEqualTo(1);
     }
 }

@@ -38,9 +38,7 @@ class NodeLifeChecksTest {
         starts(true, 10).seen("n1", "FOLLOWER", 0, 0, "", 20).seen("n2", "LEADER", 3, 9, "", 21);
         assertThat(lostDisks()).isEmpty();
         run.seen("n1", "FOLLOWER", 3, 0, "", 30).seen("n1", "FOLLOWER", 3, 9, "", 40);
-        assertThat(lostDisks())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("n1", "term 3"));
+        assertThat(lostDisks()).singleElement().asString().contains("n1", "term 3");
     }
 
     @Test
@@ -56,9 +54,7 @@ class NodeLifeChecksTest {
                 .event(new Noted(20 * MILLI, Noted.REFUSED, "n1", "the member has to be replaced"));
         assertThat(lostDisks()).isEmpty();
         run.event(new Noted(30 * MILLI, Noted.REFUSED, "n1", "port 9000 is in use"));
-        assertThat(lostDisks())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("port 9000"));
+        assertThat(lostDisks()).singleElement().asString().contains("port 9000");
     }
 
     @Test
@@ -89,13 +85,9 @@ class NodeLifeChecksTest {
     void aChangeThatIsNeverCompleteOrSlowWithoutAnotherFaultIsFound() {
         run.fault(0, "replace", "n1", 900, 50_000, "yes")
                 .event(change(Membership.REPLACE, Stage.REQUESTED, 1_000));
-        assertThat(changes())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("not completed"));
+        assertThat(changes()).singleElement().asString().contains("not completed");
         run.event(change(Membership.REPLACE, Stage.COMPLETE, 45_000));
-        assertThat(changes())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("took 44 s"));
+        assertThat(changes()).singleElement().asString().contains("took 44 s");
         run.fault(1, "kill", "n2", 5_000, 40_000, "yes");
         assertThat(changes()).isEmpty();
     }
@@ -104,9 +96,7 @@ class NodeLifeChecksTest {
     void aRemovedNodeThatRunsOnIsFound() {
         run.event(change(Membership.REMOVE, Stage.REQUESTED, 1_000))
                 .event(change(Membership.REMOVE, Stage.COMPLETE, 2_000));
-        assertThat(changes())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("exit by itself"));
+        assertThat(changes()).singleElement().asString().contains("exit by itself");
         run.event(new Event.NodeEnded(3_000 * MILLI, "n1", 1, 7, true));
         assertThat(changes()).isEmpty();
     }
@@ -118,9 +108,7 @@ class NodeLifeChecksTest {
                 .seen("n2", "LEADER", 2, 9, "", 16_000);
         assertThat(leaders()).isEmpty();
         run.seen("n2", "LEADER", 2, 9, "", 14_000);
-        assertThat(leaders())
-                .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("n1 no longer led"));
+        assertThat(leaders()).singleElement().asString().contains("n1 no longer led");
     }
 
     @Test

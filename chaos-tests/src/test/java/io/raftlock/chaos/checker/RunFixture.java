@@ -1,6 +1,7 @@
 package io.raftlock.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Phase;
@@ -130,11 +131,13 @@ final class RunFixture {
         return new Evidence(history, ledger, settings);
     }
 
-/** Asserts that the checks of answers pass (invariants 1 to 7, 11, 13 and from 19 on). */
-void assertAnswersPass() {
-for (Check check : Checks.ALL) {
-int number = check.invariant();
-if (number <= 7 || number == 11 || number == 13 || number >= 19) {
-assertThat(check.check(evidence())).as(check.title()).isEmpty();
-} } }
+    /** Asserts that the checks of answers pass (invariants 1 to 7, 11, 13 and from 19 on). */
+    void assertAnswersPass() {
+        for (Check check : Checks.ALL) {
+            int number = check.invariant();
+            if (number <= 7 || number == 11 || number == 13 || number >= 19) {
+                assertThat(check.check(evidence())).as(check.title()).isEmpty();
+            }
+        }
+    }
 }

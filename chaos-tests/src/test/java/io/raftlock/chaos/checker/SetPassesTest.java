@@ -1,6 +1,7 @@
 package io.raftlock.chaos.checker;
 
 import static io.raftlock.chaos.checker.Claims.claim;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.ledger.Deferrals;
@@ -8,11 +9,6 @@ import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LogFixture;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
-import io.raftlock.protocol.AcquireTerms;
-import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Snapshot;
@@ -22,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Who may pass a waiting set (invariants 13 and 19). Claims are numbered by their position. */
 class SetPassesTest {
@@ -30,7 +25,6 @@ class SetPassesTest {
 
     private final List<LoggedHold> holds = new ArrayList<>();
     private final List<LoggedWait> waits = new ArrayList<>();
-
 
     private Claim hold(long session, long from, long until, String... names) {
         return hold(claim(session, from, names), from, until);

@@ -1,20 +1,20 @@
 package io.raftlock.chaos.checker;
 
-import static io.raftlock.chaos.checker.Claims.waited;
-import static io.raftlock.chaos.checker.Claims.held;
 import static io.raftlock.chaos.checker.Claims.claim;
+import static io.raftlock.chaos.checker.Claims.exclusions;
+import static io.raftlock.chaos.checker.Claims.found;
+import static io.raftlock.chaos.checker.Claims.held;
+import static io.raftlock.chaos.checker.Claims.waited;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.ledger.Deferrals;
-import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.LoggedWait;
 import io.raftlock.chaos.ledger.Sharing;
 import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 
@@ -29,16 +29,7 @@ class SharedLockChecksTest {
 
     private final RunFixture run = new RunFixture();
 
-
-
-
     // -- the log
-
-    private static long exclusions(LoggedHold... inOrder) {
-        Findings findings = new Findings(1, "holds");
-        LogExclusionCheck.check(List.of(inOrder), new Sharing(), findings);
-        return findings.result().found();
-    }
 
     @Test
     void readersShareALockAndAWriterExcludesOthers() {
@@ -60,9 +51,10 @@ class SharedLockChecksTest {
     }
 
     private static long unfair(List<LoggedHold> holds, List<LoggedWait> waits) {
-        Findings findings = new Findings(13, "waits");
-        new SharedQueue(new Sharing(), new Deferrals(), findings).check("k", holds, waits);
-        return findings.result().found();
+        return found(
+                findings ->
+                        new SharedQueue(new Sharing(), new Deferrals(), findings)
+                                .check("k", holds, waits));
     }
 
     @Test

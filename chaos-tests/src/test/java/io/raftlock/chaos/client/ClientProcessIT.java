@@ -1,6 +1,5 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.Patience;
@@ -14,6 +13,7 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.ProcessStat;
+import io.raftlock.harness.host.Unchecked;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -321,6 +320,6 @@ class ClientProcessIT {
     }
 
     private static char stateOf(long pid) {
-return Unchecked.get(() -> ProcessStat.of(pid).state());
+        return Unchecked.get(() -> ProcessStat.of(pid).state());
     }
 }

@@ -1,11 +1,11 @@
 package io.raftlock.chaos.client;
 
-import io.raftlock.protocol.ErrorCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
@@ -63,7 +62,9 @@ class PlainWorkloadsTest {
     void aNodeThatEndsASessionBeforeItsTimeIsNoted() throws Exception {
         reads(
                 (request, honest) ->
-                        request instanceof Request.KeepAlive ? new Response.Refused(ErrorCode.SESSION_EXPIRED, "") : honest);
+                        request instanceof Request.KeepAlive
+                                ? new Response.Refused(ErrorCode.SESSION_EXPIRED, "")
+                                : honest);
         assertThat(notes()).contains("early-expiry");
         checkThatBeliefsEnd();
     }

@@ -6,7 +6,6 @@ import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.net.Shape;
 
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,11 +16,6 @@ final class FakeNetwork implements Network {
     Map<Link, Shape> shapes = Map.of();
     long hits;
     int resets;
-
-    @Override
-    public Set<Ability> abilities() {
-        return EnumSet.allOf(Ability.class);
-    }
 
     @Override
     public Host host(String name) {

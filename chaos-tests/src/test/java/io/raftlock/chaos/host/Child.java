@@ -1,6 +1,7 @@
 package io.raftlock.chaos.host;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,8 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 /** What a child JVM does for the tests of shims and disks: one answer for each request. */
 final class Child {
     private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(
-                    task -> Daemons.create("scheduler", task));
+            Executors.newSingleThreadScheduledExecutor(task -> Daemons.create("scheduler", task));
 
     private Child() {}
 

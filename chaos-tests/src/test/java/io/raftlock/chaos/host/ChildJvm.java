@@ -1,9 +1,9 @@
 package io.raftlock.chaos.host;
 
-import io.raftlock.harness.host.Daemons;
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.chaos.Patience;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class ChildJvm implements AutoCloseable {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);
-return new ChildJvm(Unchecked.get(builder::start));
+        return new ChildJvm(Unchecked.get(builder::start));
     }
 
     /** Starts one that answers to the requests of {@link Child}, with shims. */
@@ -63,7 +63,6 @@ return new ChildJvm(Unchecked.get(builder::start));
         return process.pid();
     }
 
-
     public String ask(String request) {
         tell(request);
         return answer();
@@ -74,7 +73,7 @@ return new ChildJvm(Unchecked.get(builder::start));
     }
 
     public void tell(String request) {
-Unchecked.run(() -> requests.append(request + "\n").flush());
+        Unchecked.run(() -> requests.append(request + "\n").flush());
     }
 
     public String answer() {

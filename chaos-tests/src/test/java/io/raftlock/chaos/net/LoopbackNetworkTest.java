@@ -1,11 +1,11 @@
 package io.raftlock.chaos.net;
 
-import io.raftlock.harness.host.Unchecked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.chaos.Patience;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Unchecked;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -281,7 +280,7 @@ class LoopbackNetworkTest {
     @Test
     void whatItCannotDoItRefuses() {
         Link link = new Link("n1", "n2");
-        assertThat(network.abilities())
+        assertThat(LoopbackNetwork.ABILITIES)
                 .doesNotContain(Network.Ability.LOSS, Network.Ability.DUPLICATION);
         assertThatThrownBy(() -> network.shape(Map.of(link, Shape.loss(10, 0))))
                 .isInstanceOf(UnsupportedOperationException.class);
@@ -347,7 +346,7 @@ class LoopbackNetworkTest {
     }
 
     private static void write(Socket to, byte[] bytes) {
-Unchecked.run(() -> to.getOutputStream().write(bytes));
+        Unchecked.run(() -> to.getOutputStream().write(bytes));
     }
 
     private static void assertSilent(Socket socket) throws IOException {

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.net;
 
 import io.raftlock.harness.host.Daemons;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,15 +110,15 @@ final class Talker {
     }
 
     private void inBackground(Work work) {
-        Daemons.start("talker", 
-                        () -> {
-                            try {
-                                work.run();
-                            } catch (IOException broken) {
-                                // The other side will tell.
-                            }
-                        });
-        
+        Daemons.start(
+                "talker",
+                () -> {
+                    try {
+                        work.run();
+                    } catch (IOException broken) {
+                        // The other side will tell.
+                    }
+                });
     }
 
     private void serve() throws IOException {

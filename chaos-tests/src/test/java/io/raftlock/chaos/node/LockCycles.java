@@ -1,9 +1,9 @@
 package io.raftlock.chaos.node;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.LockException;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Daemons;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.raftlock.chaos.node;
 
-import io.raftlock.harness.host.Daemons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.chaos.Patience;
@@ -14,6 +13,7 @@ import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.LoopbackNetwork;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Daemons;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.format.EntryCodec;

@@ -72,7 +72,6 @@ public final class HoldingClients implements AutoCloseable {
         return grants.size();
     }
 
-
     public LockGrant grant(int number) {
         return grants.get(number);
     }

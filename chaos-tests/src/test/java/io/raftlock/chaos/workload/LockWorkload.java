@@ -1,11 +1,11 @@
 package io.raftlock.chaos.workload;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.chaos.history.History;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionListener;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,12 +70,7 @@ public final class LockWorkload implements AutoCloseable {
      */
     public boolean stop(Duration bound) throws InterruptedException {
         stopping = true;
-        long deadline = System.nanoTime() + bound.toNanos();
-        for (Thread thread : threads) {
-            long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
-            thread.join(Math.max(1, leftMillis));
-        }
-        return threads.stream().noneMatch(Thread::isAlive);
+        return Daemons.joinAll(threads, bound);
     }
 
     @Override

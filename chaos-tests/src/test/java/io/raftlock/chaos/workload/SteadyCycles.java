@@ -1,8 +1,8 @@
 package io.raftlock.chaos.workload;
 
-import io.raftlock.harness.host.Daemons;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,9 +69,7 @@ public final class SteadyCycles implements AutoCloseable {
     public void close() {
         stopping = true;
         try {
-            for (Thread thread : threads) {
-                thread.join(STOP_BOUND.toMillis());
-            }
+            Daemons.joinAll(threads, STOP_BOUND);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

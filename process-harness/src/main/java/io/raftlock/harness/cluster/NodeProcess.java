@@ -1,11 +1,9 @@
 package io.raftlock.harness.cluster;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.Response.NodeStatus;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +28,7 @@ public final class NodeProcess extends ServerProcess {
 
     /** Connects to the node. */
     public NodeConnection connect() {
-return Unchecked.get(() -> NodeConnection.open(spec.clientAddress(), CONNECT_BOUND));
+        return Unchecked.get(() -> NodeConnection.open(spec.clientAddress(), CONNECT_BOUND));
     }
 
     /** Asks the node for its status; empty if it does not answer. */

@@ -1,13 +1,11 @@
 package io.raftlock.harness.cluster;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.Response.NodeStatus;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +56,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 1; i <= size; i++) {
             specs.add(cluster.spec(i));
         }
-Unchecked.run(() -> Folders.delete(cluster.folder));
+        Unchecked.run(() -> Folders.delete(cluster.folder));
         specs.forEach(spec -> cluster.add(spec, specs));
         return cluster;
     }
@@ -81,8 +79,8 @@ Unchecked.run(() -> Folders.delete(cluster.folder));
     }
 
     private NodeProcess add(NodeSpec spec, List<NodeSpec> members) {
-Unchecked.run(() -> Files.createDirectories(spec.folder()));
-Unchecked.run(() -> Files.writeString(spec.configFile(), NodeYaml.of(spec, members, yaml)));
+        Unchecked.run(() -> Files.createDirectories(spec.folder()));
+        Unchecked.run(() -> Files.writeString(spec.configFile(), NodeYaml.of(spec, members, yaml)));
         NodeProcess node = new NodeProcess(distribution, spec, jvmFlags);
         nodes.add(node);
         return node;

@@ -1,7 +1,6 @@
 package io.raftlock.harness.host;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,13 +21,13 @@ public final class Cgroups {
      */
     public static Path own(String controller) {
         Path top = ROOT.resolve(controller);
-            return Unchecked.get(() -> Files.readAllLines(OWN)).stream()
-                    .map(line -> line.split(":", 3))
-                    .filter(fields -> List.of(fields[1].split(",")).contains(controller))
-                    .map(fields -> top.resolve(fields[2].substring(1)))
-                    .filter(Files::isDirectory)
-                    .findFirst()
-                    .orElse(top);
+        return Unchecked.get(() -> Files.readAllLines(OWN)).stream()
+                .map(line -> line.split(":", 3))
+                .filter(fields -> List.of(fields[1].split(",")).contains(controller))
+                .map(fields -> top.resolve(fields[2].substring(1)))
+                .filter(Files::isDirectory)
+                .findFirst()
+                .orElse(top);
     }
 
     /**
@@ -40,8 +39,8 @@ public final class Cgroups {
     public static Path make(Cleanup cleanup, String controller, String what) {
         Path group = own(controller).resolve(cleanup.nameFor(what));
         cleanup.add(Leftover.cgroup(group));
-Unchecked.run(() -> Files.createDirectory(group));
-return group;
+        Unchecked.run(() -> Files.createDirectory(group));
+        return group;
     }
 
     /** Moves a process there, with all its threads. */
@@ -50,11 +49,11 @@ return group;
     }
 
     public static String read(Path group, String file) {
-return Unchecked.get(() -> Files.readString(group.resolve(file)).strip());
+        return Unchecked.get(() -> Files.readString(group.resolve(file)).strip());
     }
 
     public static void write(Path group, String file, String value) {
-Unchecked.run(() -> Files.writeString(group.resolve(file), value));
+        Unchecked.run(() -> Files.writeString(group.resolve(file), value));
     }
 
     public static void freeze(Path group) {

@@ -134,7 +134,8 @@ public final class Cleanup implements AutoCloseable {
      * @throws UncheckedIOException if it cannot be written down, or if all was undone already
      */
     public void add(Leftover leftover) {
-Unchecked.run(() -> Files.writeString(file, leftover.line() + "\n", StandardOpenOption.APPEND));
+        Unchecked.run(
+                () -> Files.writeString(file, leftover.line() + "\n", StandardOpenOption.APPEND));
         leftovers.add(leftover);
     }
 
@@ -202,7 +203,7 @@ Unchecked.run(() -> Files.writeString(file, leftover.line() + "\n", StandardOpen
     }
 
     private static void delete(Path file) {
-Unchecked.run(() -> Files.deleteIfExists(file));
+        Unchecked.run(() -> Files.deleteIfExists(file));
     }
 
     private static String newRunId() {

@@ -1,5 +1,8 @@
 package io.raftlock.harness.host;
 
+import java.time.Duration;
+import java.util.List;
+
 /** Makes threads that do not keep their process alive. */
 public final class Daemons {
     private Daemons() {}
@@ -16,5 +19,15 @@ public final class Daemons {
         Thread thread = create(name, task);
         thread.start();
         return thread;
+    }
+
+    /** Waits for the threads to end, and returns whether all have within the bound. */
+    public static boolean joinAll(List<Thread> threads, Duration bound)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + bound.toNanos();
+        for (Thread thread : threads) {
+            thread.join(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
+        }
+        return threads.stream().noneMatch(Thread::isAlive);
     }
 }

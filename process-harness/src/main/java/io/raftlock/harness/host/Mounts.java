@@ -1,7 +1,5 @@
 package io.raftlock.harness.host;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,10 +30,10 @@ public final class Mounts {
     /** Returns what is mounted on this folder, the last if several are, or nothing. */
     public static Optional<Mount> on(Path folder) {
         String path = folder.toAbsolutePath().normalize().toString();
-            return Unchecked.get(() -> Files.readAllLines(INFO)).stream()
-                    .map(Mounts::parse)
-                    .filter(mount -> mount.path().equals(path))
-                    .reduce((first, last) -> last);
+        return Unchecked.get(() -> Files.readAllLines(INFO)).stream()
+                .map(Mounts::parse)
+                .filter(mount -> mount.path().equals(path))
+                .reduce((first, last) -> last);
     }
 
     private static Mount parse(String line) {

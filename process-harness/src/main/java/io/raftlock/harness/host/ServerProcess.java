@@ -3,7 +3,6 @@ package io.raftlock.harness.host;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,9 +135,11 @@ public class ServerProcess implements AutoCloseable {
 
     /** Returns all that the process wrote, over all its starts. */
     public final String log() {
-return Unchecked.get(() -> Files.exists(logFile)
-                    ? new String(Files.readAllBytes(logFile), StandardCharsets.UTF_8)
-                    : "");
+        return Unchecked.get(
+                () ->
+                        Files.exists(logFile)
+                                ? new String(Files.readAllBytes(logFile), StandardCharsets.UTF_8)
+                                : "");
     }
 
     /** Returns the end of the log. */

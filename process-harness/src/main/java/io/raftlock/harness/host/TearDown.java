@@ -167,12 +167,12 @@ public final class TearDown {
         if (!file.toString().endsWith(IMAGE_SUFFIX)) {
             throw new IllegalStateException("is no image of a disk");
         }
-Unchecked.run(() -> Files.deleteIfExists(file));
+        Unchecked.run(() -> Files.deleteIfExists(file));
     }
 
     private static void deleteFolder(Path folder) {
         mustBeOurs(folder.getFileName().toString());
-Unchecked.run(() -> Folders.delete(folder));
+        Unchecked.run(() -> Folders.delete(folder));
     }
 
     private static void mustBeOurs(String name) {

@@ -1,12 +1,10 @@
 package io.raftlock.harness.net;
 
-import io.raftlock.harness.host.Unchecked;
 import io.raftlock.harness.host.Cleanup;
 import io.raftlock.harness.host.Leftover;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.harness.host.Unchecked;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,8 +113,8 @@ public record NetnsLayout(String network, String switchNamespace, Ports ports) {
                 ports.byHost().entrySet().stream()
                         .map(entry -> entry.getValue().address() + " " + entry.getKey() + "\n")
                         .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
-Unchecked.run(() -> Files.createDirectories(file.toAbsolutePath().getParent()));
-Unchecked.run(() -> Files.writeString(file, lines));
+        Unchecked.run(() -> Files.createDirectories(file.toAbsolutePath().getParent()));
+        Unchecked.run(() -> Files.writeString(file, lines));
     }
 
     private void makeNamespaces() {
