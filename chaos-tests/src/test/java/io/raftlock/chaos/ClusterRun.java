@@ -6,6 +6,7 @@ import io.raftlock.chaos.checker.HoldChecks;
 import io.raftlock.chaos.checker.WaitChecks;
 import io.raftlock.chaos.history.History;
 import io.raftlock.chaos.history.Wait;
+import io.raftlock.chaos.run.ChaosRun;
 import io.raftlock.chaos.workload.Batches;
 import io.raftlock.chaos.workload.LockWorkload;
 import io.raftlock.client.RaftLockClient;
@@ -13,7 +14,6 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.PlainSession;
 import io.raftlock.harness.cluster.ProcessCluster;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -30,17 +30,15 @@ final class ClusterRun {
     }
 
     static void onThreeNodes(String folder, List<String> yaml, Body body) throws Exception {
-        run(ProcessCluster.layOut(path(folder), NODES, yaml), body);
+        run(ProcessCluster.layOut(ChaosRun.defaultFolder().resolve(folder), NODES, yaml), body);
     }
 
     static void onThreeNodes(String folder, List<String> yaml, List<String> jvmFlags, Body body)
             throws Exception {
-        run(ProcessCluster.layOut(path(folder), NODES, yaml, jvmFlags), body);
-    }
-
-    private static Path path(String folder) {
-        Path root = Path.of(System.getProperty("raftlock.chaos.folder", "target/chaos"));
-        return root.resolve(folder);
+        run(
+                ProcessCluster.layOut(
+                        ChaosRun.defaultFolder().resolve(folder), NODES, yaml, jvmFlags),
+                body);
     }
 
     private static void run(ProcessCluster cluster, Body body) throws Exception {

@@ -7,6 +7,7 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.net.Host;
+import io.raftlock.chaos.run.ChaosRun;
 import io.raftlock.chaos.store.FencedStore;
 import io.raftlock.chaos.store.StoreDesk;
 import io.raftlock.harness.cluster.NodeProcess;
@@ -48,10 +49,7 @@ class ClientProcessIT {
             EnumSet.of(Action.CACHED_LOCK, Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK);
     private static final Pattern SHARED = Pattern.compile("(read-write|semaphore|resized)/.*");
     private static final Duration WORK = Duration.ofSeconds(3);
-    private static final Path FOLDER =
-            Path.of(System.getProperty("raftlock.chaos.folder", "target/chaos"))
-                    .toAbsolutePath()
-                    .resolve("client-process");
+    private static final Path FOLDER = ChaosRun.defaultFolder().resolve("client-process");
 
     private static ProcessCluster cluster;
     private static Path hostsFile;
@@ -225,38 +223,11 @@ class ClientProcessIT {
 
     private static Set<Action> expected(WorkloadKind kind) {
         return switch (kind) {
-            case FENCED_MUTEX, FENCED_STORE, READ_WRITE, SEMAPHORE, IDLE ->
-                    EnumSet.of(Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
-            case REENTRANT ->
-                    EnumSet.of(
-                            Action.LOCK,
-                            Action.TRY_LOCK,
-                            Action.TIMED_LOCK,
-                            Action.REENTER,
-                            Action.RELEASE);
-            case LOCK_SETS ->
-                    EnumSet.of(
-                            Action.LOCK,
-                            Action.TRY_LOCK,
-                            Action.TIMED_LOCK,
-                            Action.DETACH,
-                            Action.TAKE_UP,
-                            Action.RELEASE);
-            case RESIZED_SEMAPHORE ->
-                    EnumSet.of(
-                            Action.LOCK,
-                            Action.TRY_LOCK,
-                            Action.TIMED_LOCK,
-                            Action.RESIZE,
-                            Action.RELEASE);
-            case CACHED_LOCKS ->
-                    EnumSet.of(
-                            Action.LOCK,
-                            Action.TRY_LOCK,
-                            Action.TIMED_LOCK,
-                            Action.RELEASE,
-                            Action.CACHED_LOCK,
-                            Action.CACHED_RELEASE);
+            case FENCED_MUTEX, FENCED_STORE, READ_WRITE, SEMAPHORE, IDLE -> mutexActionsAnd();
+            case REENTRANT -> mutexActionsAnd(Action.REENTER);
+            case LOCK_SETS -> mutexActionsAnd(Action.DETACH, Action.TAKE_UP);
+            case RESIZED_SEMAPHORE -> mutexActionsAnd(Action.RESIZE);
+            case CACHED_LOCKS -> mutexActionsAnd(Action.CACHED_LOCK, Action.CACHED_RELEASE);
             case LATCH -> EnumSet.of(Action.COUNT_DOWN, Action.AWAIT);
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case SESSIONS -> EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
@@ -264,6 +235,13 @@ class ClientProcessIT {
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
         };
+    }
+
+    private static Set<Action> mutexActionsAnd(Action... others) {
+        Set<Action> all =
+                EnumSet.of(Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
+        all.addAll(List.of(others));
+        return all;
     }
 
     private void checkCallsAndTokens() {

@@ -12,8 +12,10 @@ import io.raftlock.chaos.ledger.JournalSource;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.LoopbackNetwork;
+import io.raftlock.chaos.run.ChaosRun;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Daemons;
+import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.format.EntryCodec;
@@ -29,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,10 +50,7 @@ class LoopbackClusterIT {
     private static final Duration BOUND = Patience.LONG;
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
 
-    private final Path folder =
-            Path.of(System.getProperty("raftlock.chaos.folder", "target/chaos"))
-                    .toAbsolutePath()
-                    .resolve("loopback-cluster");
+    private final Path folder = ChaosRun.defaultFolder().resolve("loopback-cluster");
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final Map<String, ChaosNode> nodes = new HashMap<>();
     private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
@@ -61,7 +59,8 @@ class LoopbackClusterIT {
 
     @Test
     void aClusterSurvivesACutAndAKillAndItsJournalsAgree() throws Exception {
-        empty(folder);
+        Folders.delete(folder);
+        Files.createDirectories(folder);
         try (LoopbackNetwork network =
                 LoopbackNetwork.open(folder.resolve("net"), NODES, List.of("c1", "watch"))) {
             for (String name : NODES) {
@@ -325,16 +324,5 @@ class LoopbackClusterIT {
 
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
-    }
-
-    private static void empty(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
-                }
-            }
-        }
-        Files.createDirectories(folder);
     }
 }
