@@ -15,8 +15,4 @@ module io.raftlock.client {
     exports io.raftlock.client.guard;
     exports io.raftlock.protocol;
     exports io.raftlock.tls;
-    exports io.raftlock.codec to
-            io.raftlock.server;
-    exports io.raftlock.connection to
-            io.raftlock.server;
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -124,6 +125,34 @@ class ConsumersIT {
                         "io.raftlock.client.guard",
                         "io.raftlock.protocol",
                         "io.raftlock.tls");
+    }
+
+    /**
+     * As Surefire arranges a modular project: the node in the test jar sees only the client's
+     * exports.
+     */
+    @Test
+    void theTestJarRunsBesideAClientOnTheModulePath() {
+        projects.compile("test");
+        String modules =
+                projects.jars("test").stream()
+                        .filter(
+                                jar ->
+                                        jar.getFileName()
+                                                .toString()
+                                                .matches("(raft-lock-client|netty|slf4j-api)-.*"))
+                        .map(Path::toString)
+                        .collect(Collectors.joining(File.pathSeparator));
+        List<String> command =
+                projects.java(
+                        "test",
+                        projects.jars("test"),
+                        "-p",
+                        modules,
+                        "--add-modules=io.raftlock.client",
+                        "Main");
+        assertThat(Programs.run(Projects.LONG, command, "", Map.of()).output())
+                .contains("tests passed: 1");
     }
 
     @Test

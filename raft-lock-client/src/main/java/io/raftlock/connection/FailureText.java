@@ -49,7 +49,9 @@ public final class FailureText {
     static @Nullable String ofFirstBytes(ByteBuf bytes, boolean isEncrypted) {
         int start = bytes.readerIndex();
         if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == HTTP_BYTES) {
-            return WRONG_PORT + ": it speaks HTTP, as the admin address of a node does" + ADVICE;
+            return WRONG_PORT
+                    + ": it speaks HTTP, as the admin or API address of a node does"
+                    + ADVICE;
         }
         if (!isEncrypted && bytes.isReadable() && bytes.getByte(start) == TLS_ALERT) {
             return "speaks TLS, which this client is not configured for; give its builder"
@@ -63,6 +65,7 @@ public final class FailureText {
         return "closed the connection without an answer, as "
                 + (isEncrypted
                         ? "a node without TLS does"
-                        : "the raft address of a node does" + ADVICE);
+                        : "the raft address of a node does, or a load balancer without a live node"
+                                + ADVICE);
     }
 }

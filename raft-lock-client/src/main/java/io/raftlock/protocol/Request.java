@@ -1,7 +1,5 @@
 package io.raftlock.protocol;
 
-import io.raftlock.codec.KindTable;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.raftlock.protocol;
 
-import io.raftlock.codec.KindTable;
-
 import java.util.List;
 
 /**

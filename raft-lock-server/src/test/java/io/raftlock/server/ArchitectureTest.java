@@ -70,7 +70,6 @@ class ArchitectureTest {
                             resideInAnyPackage(
                                     LOCK,
                                     PROTOCOL,
-                                    "io.raftlock.codec",
                                     "java.lang..",
                                     "java.util",
                                     "java.util.function",

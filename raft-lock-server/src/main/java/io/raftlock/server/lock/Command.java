@@ -1,9 +1,9 @@
 package io.raftlock.server.lock;
 
-import io.raftlock.codec.KindTable;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.KindTable;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;

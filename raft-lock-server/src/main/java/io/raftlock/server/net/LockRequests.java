@@ -85,14 +85,30 @@ final class LockRequests {
     /** Handles a request on a connection that speaks for its session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
         Command.Numbered command = supported(from, Command.of(request));
-        Response objection = format.objectionTo(command);
-        if (objection != null) {
+        Response.Refused objection = format.objectionTo(command);
+        if (objection != null && objection.code() == ErrorCode.BUSY) {
             from.send(callId, objection);
+        } else if (objection != null) {
+            refuse(from, callId, command, objection);
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(from, callId, command, acquire);
         } else {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         }
+    }
+
+    /** Refuses for good: an earlier attempt may yet arrive after all members have been upgraded. */
+    private void refuse(
+            ClientConnection from, long callId, Command.Numbered command, Response refusal) {
+        log.offer(
+                Refusals.inPlaceOf(command.request()),
+                verdict -> {
+                    if (Refusals.isRefusal(command, verdict)) {
+                        answers.add(from, callId, refusal);
+                    } else {
+                        answer(from, callId, command, verdict);
+                    }
+                });
     }
 
     /** Leaves out what an acquire can do without, if a member or the client is too old for it. */
@@ -164,7 +180,7 @@ final class LockRequests {
                 && command.request() instanceof Request.CancelAcquire cancel) {
             cancelled(cancel);
         }
-        if (MemoryGuard.isRefusal(command, verdict)) {
+        if (Refusals.isRefusal(command, verdict)) {
             answers.add(
                     to,
                     callId,

@@ -21,15 +21,10 @@ import java.util.function.Consumer;
  * Keeps commands that would add to the state out of the log once the state has reached its memory
  * limit. Only the leader decides, so the limit is no part of the replicated state. For use by any
  * thread.
- *
- * <p>A refusal promises that the request has no effect, but another attempt under its number may be
- * in the log, or still on the network. So the refused command is replaced by a cancel of nothing
- * under the same number. The first attempt to be applied decides, and all others get its answer.
  */
 final class MemoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long NO_ACQUIRE = 0;
 
     /** More than a session, or one name of a request, takes without its texts. */
     private static final long FIXED_BYTES = 1_024;
@@ -63,7 +58,7 @@ final class MemoryGuard {
 
     /**
      * Like {@link ReplicatedLog#offer}, but the verdict may come at once, on this thread. For a
-     * numbered command, see {@link #isRefusal}.
+     * numbered command, see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> verdict) {
         long bytes = mostBytesAdded(command);
@@ -76,13 +71,6 @@ final class MemoryGuard {
             case DELAY -> verdict.accept(new Verdict.Busy());
             case REFUSE -> refuse(command, verdict);
         }
-    }
-
-    /** Whether this or an earlier leader has refused the command's number for lack of memory. */
-    static boolean isRefusal(Command.Numbered command, Verdict verdict) {
-        return verdict instanceof Verdict.Done done
-                && done.outcome() instanceof Outcome.Cancelled
-                && !(command.request() instanceof Request.CancelAcquire);
     }
 
     private enum Decision {
@@ -119,14 +107,7 @@ final class MemoryGuard {
         warn();
         Request.Numbered request = command.request();
         if (request != null) {
-            log.offer(
-                    Command.of(
-                            new Request.CancelAcquire(
-                                    request.session(),
-                                    request.number(),
-                                    request.answeredUpTo(),
-                                    NO_ACQUIRE)),
-                    verdict);
+            log.offer(Refusals.inPlaceOf(request), verdict);
         } else {
             // A session that another attempt opens holds nothing, and expires.
             verdict.accept(

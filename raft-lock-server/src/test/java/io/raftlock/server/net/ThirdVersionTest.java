@@ -153,6 +153,18 @@ class ThirdVersionTest {
     }
 
     @Test
+    void anAttemptThatArrivesAfterItsRefusalAndTheUpgradeHasNoEffect() {
+        TestLeader mixed = new TestLeader(Snapshot.FIRST_FORMAT, Long.MAX_VALUE);
+        Client early = mixed.open(3);
+        assertThat(code(early.acquire(1, "a", LockMode.READ)))
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        mixed.log.apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
+
+        assertThat(early.acquire(1, "a", LockMode.READ)).isInstanceOf(Response.Refused.class);
+        assertThat(early.acquire(2, "a", LockMode.WRITE)).isInstanceOf(Response.Granted.class);
+    }
+
+    @Test
     void entriesAreListedWithTheirLifetimesUntilTheyAreDeleted() {
         SessionId session = client.session();
         LockName latch = new LockName("a");

@@ -21,12 +21,19 @@ final class Lifetimes {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_600);
     private static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** How long a frame may lie in a socket while the node's other threads run. */
+    private static final long READ_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Timeline timeline;
     private final Map<SessionId, Long> arrivals = new HashMap<>();
 
+    private final Map<SessionId, Gap> gaps = new HashMap<>();
     private long leadsSinceNanos;
     private Set<SessionId> silentWhenTakenOver = Set.of();
     private long disturbedUntilNanos;
+
+    /** A silence that was longer than {@link #READ_NANOS}. */
+    private record Gap(long fromNanos, long untilNanos) {}
 
     Lifetimes(Timeline timeline) {
         this.timeline = timeline;
@@ -50,7 +57,11 @@ final class Lifetimes {
 
     /** Something of the session has reached the machine. */
     void arrived(SessionId session) {
-        arrivals.put(session, timeline.nowNanos());
+        long now = timeline.nowNanos();
+        Long before = arrivals.put(session, now);
+        if (before != null && now - before > READ_NANOS) {
+            gaps.put(session, new Gap(before, now));
+        }
     }
 
     void leads(Snapshot state) {
@@ -73,8 +84,13 @@ final class Lifetimes {
         boolean wasSilent = silentWhenTakenOver.contains(session) && heard < leadsSinceNanos;
         long given = wasSilent ? graceNanos(ttl) : ttl;
         long silent = timeline.nowNanos() - since;
+        // A frame that comes after the whole TTL may still be unread when the ticker decides.
+        Gap gap = gaps.getOrDefault(session, new Gap(0, 0));
+        boolean cameTooLate =
+                timeline.nowNanos() - gap.untilNanos <= READ_NANOS
+                        && gap.untilNanos - Math.max(leadsSinceNanos, gap.fromNanos) >= ttl * 0.985;
         require(
-                silent >= given * 0.985 - TimeUnit.MILLISECONDS.toNanos(200),
+                cameTooLate || silent >= given * 0.985 - READ_NANOS,
                 "session %s is to expire after %d ms of silence",
                 session,
                 TimeUnit.NANOSECONDS.toMillis(silent));

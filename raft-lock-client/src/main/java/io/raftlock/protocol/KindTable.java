@@ -1,4 +1,4 @@
-package io.raftlock.codec;
+package io.raftlock.protocol;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,0 +1,31 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.log.Verdict;
+
+/**
+ * How the leader refuses a numbered request that it keeps out of the log. A refusal promises that
+ * the request has no effect, but another attempt under its number may be in the log, or still on
+ * the network. So the request is replaced by a cancel of nothing under the same number. The first
+ * attempt to be applied decides, and all others get its answer.
+ */
+final class Refusals {
+    private static final long NO_ACQUIRE = 0;
+
+    private Refusals() {}
+
+    static Command inPlaceOf(Request.Numbered request) {
+        return Command.of(
+                new Request.CancelAcquire(
+                        request.session(), request.number(), request.answeredUpTo(), NO_ACQUIRE));
+    }
+
+    /** Whether this or an earlier leader has refused the command's number in this way. */
+    static boolean isRefusal(Command.Numbered command, Verdict verdict) {
+        return verdict instanceof Verdict.Done done
+                && done.outcome() instanceof Outcome.Cancelled
+                && !(command.request() instanceof Request.CancelAcquire);
+    }
+}
