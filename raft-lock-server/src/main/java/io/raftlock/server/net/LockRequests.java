@@ -181,10 +181,7 @@ final class LockRequests {
             cancelled(cancel);
         }
         if (Refusals.isRefusal(command, verdict)) {
-            answers.add(
-                    to,
-                    callId,
-                    new Response.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL));
+            answers.add(to, callId, Refusals.reasonFor(command));
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.DENIED) {
             to.send(callId, permissions.denied(to.caller(), command));

@@ -127,7 +127,7 @@ final class MemoryGuard {
     }
 
     /** Returns 0 for a command that always passes. */
-    private static long mostBytesAdded(Command command) {
+    static long mostBytesAdded(Command command) {
         if (command.request() instanceof Request.Acquire acquire) {
             long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
             for (LockName other : acquire.lock().terms().others()) {

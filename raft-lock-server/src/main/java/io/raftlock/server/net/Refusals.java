@@ -1,6 +1,8 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.Verdict;
@@ -27,5 +29,15 @@ final class Refusals {
         return verdict instanceof Verdict.Done done
                 && done.outcome() instanceof Outcome.Cancelled
                 && !(command.request() instanceof Request.CancelAcquire);
+    }
+
+    /**
+     * Explains a refusal. The log does not say why it was made, so lack of memory is assumed
+     * wherever it can be the reason.
+     */
+    static Response reasonFor(Command.Numbered command) {
+        return MemoryGuard.mostBytesAdded(command) > 0
+                ? new Response.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)
+                : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }
 }

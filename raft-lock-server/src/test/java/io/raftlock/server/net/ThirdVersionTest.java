@@ -158,9 +158,12 @@ class ThirdVersionTest {
         Client early = mixed.open(3);
         assertThat(code(early.acquire(1, "a", LockMode.READ)))
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        Request extend = new Request.ExtendHold(early.session(), 3, 0, new LockName("b"), 1, 1, 1);
+        Response refusal = early.ask(extend);
         mixed.log.apply(new Command.RaiseFormat(Snapshot.KINDS_FORMAT));
 
         assertThat(early.acquire(1, "a", LockMode.READ)).isInstanceOf(Response.Refused.class);
+        assertThat(early.ask(extend)).isEqualTo(refusal);
         assertThat(early.acquire(2, "a", LockMode.WRITE)).isInstanceOf(Response.Granted.class);
     }
 
