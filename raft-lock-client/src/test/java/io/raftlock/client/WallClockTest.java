@@ -17,8 +17,6 @@ import io.raftlock.client.internal.session.SessionKeeper;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Clock;
 import java.time.Instant;
@@ -72,52 +70,20 @@ class WallClockTest {
         NOBODY_READS_IT.check(main);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            classes = {
-                AsksSystem.class,
-                AsksInstant.class,
-                AsksLocalDateTime.class,
-                AsksZonedDateTime.class,
-                AsksClock.class,
-                AsksDate.class,
-                AsksCalendar.class,
-                AsksByReference.class
-            })
-    void theRuleFindsWhoDoes(Class<?> asking) {
-        JavaClasses classes = new ClassFileImporter().importClasses(asking);
-        assertThat(NOBODY_READS_IT.evaluate(classes).hasViolation()).isTrue();
+    @Test
+    void theRuleFindsWhoDoes() {
+        JavaClasses classes = new ClassFileImporter().importClasses(Asking.class);
+        assertThat(NOBODY_READS_IT.evaluate(classes).getFailureReport().getDetails()).hasSize(8);
     }
 
-    private static final class AsksSystem {
-        final long now = System.currentTimeMillis();
-    }
-
-    private static final class AsksInstant {
-        final Instant now = Instant.now();
-    }
-
-    private static final class AsksLocalDateTime {
-        final LocalDateTime now = LocalDateTime.now();
-    }
-
-    private static final class AsksZonedDateTime {
-        final ZonedDateTime now = ZonedDateTime.now();
-    }
-
-    private static final class AsksClock {
+    private static final class Asking {
+        final long system = System.currentTimeMillis();
+        final Instant instant = Instant.now();
+        final LocalDateTime local = LocalDateTime.now();
+        final ZonedDateTime zoned = ZonedDateTime.now();
         final Clock clock = Clock.systemUTC();
-    }
-
-    private static final class AsksDate {
-        final Date now = new Date();
-    }
-
-    private static final class AsksCalendar {
-        final Calendar now = Calendar.getInstance();
-    }
-
-    private static final class AsksByReference {
-        final LongSupplier clock = System::currentTimeMillis;
+        final Date date = new Date();
+        final Calendar calendar = Calendar.getInstance();
+        final LongSupplier reference = System::currentTimeMillis;
     }
 }

@@ -25,11 +25,10 @@ class StatusReportTest {
     @Test
     void columnsAreAlignedAndUnreachableNodesNamed() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "FOLLOWER", 12, "n2", 8_001, "00ff", 3),
-                                up(N2, "LEADER", 12, "n2", 12_345, "a1b2", 40),
-                                new Answer.Down(N3, "no answer within 2000 ms")));
+                report(
+                        up(N1, "FOLLOWER", 12, "n2", 8_001, "00ff", 3),
+                        up(N2, "LEADER", 12, "n2", 12_345, "a1b2", 40),
+                        new Answer.Down(N3, "no answer within 2000 ms"));
 
         assertThat(StatusText.render(report))
                 .containsExactly(
@@ -47,17 +46,16 @@ class StatusReportTest {
     void aNodeWithoutNameIsCalledByItsAddress() {
         Answer down = new Answer.Down(new Endpoint(N1.address()), "unknown host");
 
-        assertThat(StatusText.render(new StatusReport(List.of(down))).get(1))
+        assertThat(StatusText.render(report(down)).get(1))
                 .isEqualTo("?     127.0.0.1:7401  UNREACHABLE: unknown host");
     }
 
     @Test
     void nobodyLeadsWhereNobodySaysSo() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "FOLLOWER", 3, "", 5, "aa", 0),
-                                up(N2, "CANDIDATE", 3, "", 5, "aa", 0)));
+                report(
+                        up(N1, "FOLLOWER", 3, "", 5, "aa", 0),
+                        up(N2, "CANDIDATE", 3, "", 5, "aa", 0));
 
         assertThat(report.leader()).isEmpty();
         assertThat(StatusText.render(report)).last().isEqualTo("no leader, 2 of 2 nodes answer");
@@ -66,17 +64,16 @@ class StatusReportTest {
     @Test
     void aLeaderOfAnOlderTermIsNone() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "LEADER", 3, "n1", 5, "aa", 0),
-                                up(N2, "CANDIDATE", 4, "", 5, "aa", 0)));
+                report(
+                        up(N1, "LEADER", 3, "n1", 5, "aa", 0),
+                        up(N2, "CANDIDATE", 4, "", 5, "aa", 0));
 
         assertThat(report.leader()).isEmpty();
     }
 
     @Test
     void aLeaderThatHasYetToApplyItsLogIsNone() {
-        StatusReport report = new StatusReport(List.of(up(N1, "LEADER", 3, "", 5, "aa", 0)));
+        StatusReport report = report(up(N1, "LEADER", 3, "", 5, "aa", 0));
 
         assertThat(report.leader()).isEmpty();
     }
@@ -84,10 +81,9 @@ class StatusReportTest {
     @Test
     void ofTwoThatSaySoTheOneWithTheHigherTermLeads() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "LEADER", 3, "n1", 5, "aa", 0),
-                                up(N2, "LEADER", 4, "n2", 5, "aa", 0)));
+                report(
+                        up(N1, "LEADER", 3, "n1", 5, "aa", 0),
+                        up(N2, "LEADER", 4, "n2", 5, "aa", 0));
 
         assertThat(report.leader()).map(Leader::id).contains("n2");
     }
@@ -95,11 +91,10 @@ class StatusReportTest {
     @Test
     void differentStatesAtOneIndexAreReported() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "LEADER", 3, "n1", 5, "aa", 0),
-                                up(N2, "FOLLOWER", 3, "n1", 5, "bb", 0),
-                                up(N3, "FOLLOWER", 3, "n1", 4, "cc", 0)));
+                report(
+                        up(N1, "LEADER", 3, "n1", 5, "aa", 0),
+                        up(N2, "FOLLOWER", 3, "n1", 5, "bb", 0),
+                        up(N3, "FOLLOWER", 3, "n1", 4, "cc", 0));
 
         assertThat(report.differences()).containsExactly("replicas differ at index 5: [n1, n2]");
         assertThat(StatusText.render(report))
@@ -110,10 +105,9 @@ class StatusReportTest {
     @Test
     void programsGetTheSameAsJson() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                up(N1, "LEADER", 12, "n1", 7, "a1", 3),
-                                new Answer.Down(N2, "connection refused")));
+                report(
+                        up(N1, "LEADER", 12, "n1", 7, "a1", 3),
+                        new Answer.Down(N2, "connection refused"));
 
         assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .isEqualToIgnoringWhitespace(
@@ -136,7 +130,7 @@ class StatusReportTest {
 
     @Test
     void aFollowerAskedAloneNamesTheLeaderThatItFollows() {
-        StatusReport report = new StatusReport(List.of(up(N2, "FOLLOWER", 3, "n3", 5, "aa", 0)));
+        StatusReport report = report(up(N2, "FOLLOWER", 3, "n3", 5, "aa", 0));
 
         assertThat(report.leader()).contains(new Leader("n3", 3, "n2"));
         assertThat(StatusText.render(report))
@@ -186,11 +180,10 @@ class StatusReportTest {
     @Test
     void aNodeThatWaitsToBeAddedIsShownWithTheCommandForIt() {
         StatusReport report =
-                new StatusReport(
-                        List.of(
-                                withMembers(up(N1, "LEADER", 3, "n1", 5, "aa", 0)),
-                                withMembers(up(N2, "FOLLOWER", 3, "n1", 4, "ab", 0)),
-                                up(N3, "UNINITIALIZED", 0, "", 0, "00", 0)));
+                report(
+                        withMembers(up(N1, "LEADER", 3, "n1", 5, "aa", 0)),
+                        withMembers(up(N2, "FOLLOWER", 3, "n1", 4, "ab", 0)),
+                        up(N3, "UNINITIALIZED", 0, "", 0, "00", 0));
 
         assertThat(StatusText.render(report))
                 .contains(

@@ -26,21 +26,17 @@ final class SearchCrowds {
     static void deadlockBesideReaders(WorkMeter meter) {
         BulkLog log = meter.log();
         log.acquireAll(meter.size(), at -> lock("a", at, LockMode.READ));
-        SessionId reader = log.open();
-        SessionId writer = log.open();
-        log.hold(reader, lock("a", 1, LockMode.READ));
-        log.hold(writer, mutex("b", 1));
-        meter.apply("wait", QUEUED, log.acquire(reader, mutex("b", 1).untimed()));
-        meter.apply(
-                "close a deadlock",
-                ErrorCode.DEADLOCK,
-                log.acquire(writer, lock("a", 1, LockMode.WRITE).untimed()));
+        closeADeadlock(meter, log);
     }
 
     static void deadlockBesideBlockedHolders(WorkMeter meter) {
         BulkLog log = meter.log();
         SessionId crowd = log.acquireAll(meter.size(), at -> mutex("m" + at, at));
         log.applyAll(meter.size(), at -> log.acquire(crowd, mutex("busy", at).untimed()));
+        closeADeadlock(meter, log);
+    }
+
+    private static void closeADeadlock(WorkMeter meter, BulkLog log) {
         SessionId reader = log.open();
         SessionId writer = log.open();
         log.hold(reader, lock("a", 1, LockMode.READ));
