@@ -165,8 +165,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     @Test
     void aGrantThatComesAfterTheTimeoutIsGivenBack() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future =
                 lock.tryAcquireAsync(Duration.ofMillis(100));
@@ -181,8 +180,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     @Test
     void aGrantThatComesBeforeTheTimeoutCounts() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         server.strangerLocks("k");
         CompletableFuture<Optional<LockGrant>> future =
                 lock.tryAcquireAsync(Duration.ofMillis(100));
@@ -197,8 +195,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     @Test
     void aCancelIsRetriedUntilItIsAcknowledged() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         server.strangerLocks("k");
         cluster.requestArrives = request -> !(request instanceof Request.CancelAcquire);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
@@ -296,8 +293,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
 
     @Test
     void aCancelThatOvertakesItsAcquireWins() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.requestArrives = request -> !(request instanceof Request.Acquire);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.settle();

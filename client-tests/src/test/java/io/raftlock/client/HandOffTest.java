@@ -20,8 +20,7 @@ class HandOffTest extends SimulatedClient {
 
     @Test
     void aLostAnswerIsAskedForAgainUnderTheSameNumber() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.GRANTED;
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         loop.advance(ROUND_TRIP);

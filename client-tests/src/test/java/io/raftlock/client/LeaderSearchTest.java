@@ -108,8 +108,7 @@ class LeaderSearchTest extends SimulatedClient {
 
     @Test
     void aLeaderThatStepsDownNamesItsSuccessor() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.elect(2);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(20));
@@ -120,8 +119,7 @@ class LeaderSearchTest extends SimulatedClient {
     void aLeaderThatHandsOverIsGivenTimeToNameItsSuccessor() {
         cluster.nodes.get(1).hint = "";
         cluster.nodes.get(2).hint = "";
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.elect(-1);
         cluster.connects.clear();
         CompletableFuture<LockGrant> future = lock.acquireAsync();
@@ -135,8 +133,7 @@ class LeaderSearchTest extends SimulatedClient {
 
     @Test
     void aNodeThatIsNamedBeforeItLeadsIsGivenTimeToBegin() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.elect(-1);
         cluster.connects.clear();
         cluster.nodes.get(0).hint = cluster.nodes.get(2).address.toString();
@@ -150,8 +147,7 @@ class LeaderSearchTest extends SimulatedClient {
 
     @Test
     void aLeaderThatLostItsPlaceAndHearsNothingIsLeftSoon() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.elect(-1);
         cluster.connects.clear();
         lock.acquireAsync();

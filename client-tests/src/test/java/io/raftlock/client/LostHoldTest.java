@@ -96,8 +96,7 @@ class LostHoldTest extends SimulatedClient {
 
     @Test
     void aCallThatWasNeverSentOutlivesTheSession() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.killAll();
         loop.advance(Duration.ofSeconds(1));
         CompletableFuture<LockGrant> waiting = lock.acquireAsync();

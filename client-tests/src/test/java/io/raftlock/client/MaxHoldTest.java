@@ -57,8 +57,7 @@ class MaxHoldTest extends SimulatedClient {
 
     @Test
     void aTryWhoseHoldIsOverBeforeItsGrantArrivesComesBackEmpty() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.GRANTED;
         CompletableFuture<Optional<LockGrant>> tried =
                 lock.tryAcquireAsync(

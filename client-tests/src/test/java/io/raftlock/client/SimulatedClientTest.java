@@ -80,8 +80,7 @@ class SimulatedClientTest extends SimulatedClient {
     @ParameterizedTest
     @ValueSource(strings = {"BUSY", "TOO_MANY_REQUESTS"})
     void aBusyNodeIsAskedAgain(String code) {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         int[] left = {3};
         cluster.answersInstead =
                 request ->
@@ -96,8 +95,7 @@ class SimulatedClientTest extends SimulatedClient {
 
     @Test
     void anUnknownOutcomeIsAskedForAgain() {
-        grant().releaseAsync();
-        loop.advance(ROUND_TRIP);
+        openSession();
         int[] left = {3};
         cluster.answersInstead =
                 request ->

@@ -8,58 +8,16 @@ import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
-import io.raftlock.test.TestCluster;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/** Registries of two programs that use one cluster. */
-class Registry6Test {
-    private static final Duration SHORT = Duration.ofSeconds(2);
-
-    private static TestCluster cluster;
-    private static RaftLockClient here;
-    private static RaftLockClient there;
-
-    private final RaftLockRegistry registry = new RaftLockRegistry(here, "test/");
-    private final RaftLockRegistry elsewhere = new RaftLockRegistry(there, "test/");
-    private String key;
-
-    @BeforeAll
-    static void startCluster() {
-        cluster = new TestCluster();
-        here = cluster.newClient();
-        there = cluster.newClient();
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
-    @BeforeEach
-    void nameTheKeyAfterTheTest(TestInfo test) {
-        key = test.getDisplayName();
-    }
-
-    @Test
-    void tasksRunOneAtATime() throws Exception {
-        registry.executeLocked(
-                key,
-                () ->
-                        assertThatThrownBy(() -> elsewhere.executeLocked(key, SHORT, () -> "never"))
-                                .isInstanceOf(TimeoutException.class));
-        assertThat(elsewhere.<String, Exception>executeLocked(key, () -> "now")).isEqualTo("now");
-    }
+/** The registry for Spring Integration 6. */
+class Registry6Test extends TwoRegistries {
 
     @Test
     void aRenewedLockHasNoEnd() throws InterruptedException {

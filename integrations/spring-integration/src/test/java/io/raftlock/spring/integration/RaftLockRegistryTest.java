@@ -7,49 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
-import io.raftlock.client.RaftLockClient;
-import io.raftlock.test.TestCluster;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.springframework.integration.support.locks.DistributedLock;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/** Registries of two programs that use one cluster. */
-class RaftLockRegistryTest {
+/** The registry for Spring Integration 7. */
+class RaftLockRegistryTest extends TwoRegistries {
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final Duration SHORT = Duration.ofSeconds(2);
-
-    private static TestCluster cluster;
-    private static RaftLockClient here;
-    private static RaftLockClient there;
-
-    private final RaftLockRegistry registry = new RaftLockRegistry(here, "test/");
-    private final RaftLockRegistry elsewhere = new RaftLockRegistry(there, "test/");
-    private String key;
-
-    @BeforeAll
-    static void startCluster() {
-        cluster = new TestCluster();
-        here = cluster.newClient();
-        there = cluster.newClient();
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
-    @BeforeEach
-    void nameTheKeyAfterTheTest(TestInfo test) {
-        key = test.getDisplayName();
-    }
 
     @Test
     void aLockExcludesOtherProgramsUntilItsLastUnlock() {
@@ -61,16 +28,6 @@ class RaftLockRegistryTest {
         lock.unlock();
         assertThat(elsewhere.obtain(key).tryLock()).isTrue();
         elsewhere.obtain(key).unlock();
-    }
-
-    @Test
-    void tasksRunOneAtATime() throws Exception {
-        registry.executeLocked(
-                key,
-                () ->
-                        assertThatThrownBy(() -> elsewhere.executeLocked(key, SHORT, () -> "never"))
-                                .isInstanceOf(TimeoutException.class));
-        assertThat(elsewhere.<String, Exception>executeLocked(key, () -> "now")).isEqualTo("now");
     }
 
     @Test
