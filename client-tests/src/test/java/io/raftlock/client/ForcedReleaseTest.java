@@ -49,6 +49,19 @@ class ForcedReleaseTest extends CachingClient {
     }
 
     @Test
+    void aForcedReleaseThatOvertakesTheGrantSurvivesALaterRecall() {
+        grant(client.lock("other"));
+        cluster.responseWaits = (response, push) -> response instanceof Response.Granted;
+        var granted = miss();
+        loop.advance(ROUND_TRIP);
+        force();
+        cluster.push(session(), new Response.Recall(lastAcquire().number(), 0, 0, ""));
+        loop.advance(ROUND_TRIP);
+        cluster.letResponsesGo();
+        assertThat(soon(granted).remaining()).isLessThan(GRACE);
+    }
+
+    @Test
     void aHolderThatFinishesInTimeLosesNothing() {
         LockGrant grant = plainGrant();
         force();

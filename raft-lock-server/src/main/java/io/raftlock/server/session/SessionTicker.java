@@ -129,7 +129,8 @@ public final class SessionTicker {
      */
     public long turn(long nowNanos) {
         long wantedNanos = leading != null && leading.hasSessions() ? TICK_NANOS : IDLE_TICK_NANOS;
-        if (nowNanos - lastTickNanos >= Math.min(intervalNanos, wantedNanos)) {
+        // The first session ends an idle interval, in which a pause would go unnoticed.
+        if (nowNanos - lastTickNanos >= intervalNanos || wantedNanos < intervalNanos) {
             startTick(nowNanos, wantedNanos);
             tick(nowNanos);
         }

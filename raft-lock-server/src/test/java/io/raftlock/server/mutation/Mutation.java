@@ -179,7 +179,7 @@ public enum Mutation {
     A_SPARE_TOKEN_IS_USED_TWICE("client/internal/hold/SpareTokens", "next++", "next"),
     A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN(
             "client/internal/session/ClientSession",
-            "call.whenHeld(() -> holds.recalled(recall, sinceNanos));",
+            "call.recalledEarly(new AcquireCall.EarlyRecall(recall, sinceNanos));",
             ""),
 
     /** A recall is forgotten if it finds the lock in use. */

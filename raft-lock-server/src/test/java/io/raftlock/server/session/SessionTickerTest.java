@@ -286,6 +286,15 @@ class SessionTickerTest {
     }
 
     @Test
+    void aSessionThatStartsJustAfterAnIdleTickEndsTheIdleInterval() {
+        lead(1, List.of());
+        nowNanos += ticker.turn(nowNanos);
+        assertThat(ticker.turn(nowNanos)).isEqualTo(SessionTicker.IDLE_TICK_NANOS);
+        ticker.sessionStarted(new SessionId(1), TTL_MILLIS, nowNanos);
+        assertThat(ticker.turn(nowNanos)).isEqualTo(SessionTicker.TICK_NANOS);
+    }
+
+    @Test
     void itTicksRarelyWithoutSessionsAndLosesNoTimeByThat() {
         for (int turn = 0; turn < 5; turn++) {
             nowNanos += ticker.turn(nowNanos);

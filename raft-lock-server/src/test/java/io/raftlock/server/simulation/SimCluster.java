@@ -217,9 +217,9 @@ final class SimCluster {
         leader = next;
         committed.addAll(tail.subList(0, (int) chance.between(0, tail.size())));
         tail.clear();
-        if (before == next) {
-            next.stopLeading();
-        } else if (before != null) {
+        // Also a former leader that has not heard of its successor steps down before it campaigns.
+        next.stopLeading();
+        if (before != null && before != next) {
             before.learnOfTermLater(term);
         }
         next.applyTo(commitIndex());

@@ -8,10 +8,12 @@ import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientMetrics;
 import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.LocalDeadlines;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ public final class AcquireCall extends NumberedRequest {
     private int resubmissions;
     private boolean hasWarned;
     private @Nullable Hold readHold;
-    private Runnable whenHeld = () -> {};
+    private @Nullable EarlyRecall earlyRecall;
 
     /** Set before any other thread has the call. */
     private @Nullable Supplier<RuntimeException> unavailable;
@@ -54,6 +56,22 @@ public final class AcquireCall extends NumberedRequest {
      * @param failure with which the call fails, or null if it then completes without the lock
      */
     public record Timeout(long deadlineNanos, @Nullable Supplier<RuntimeException> failure) {}
+
+    /**
+     * A recall that has overtaken its grant.
+     *
+     * @param sinceNanos from when its grace period counts
+     */
+    public record EarlyRecall(Response.Recall recall, long sinceNanos) {
+        private boolean endsHoldBefore(EarlyRecall other) {
+            return recall.graceMillis() > 0
+                    && (other.recall.graceMillis() == 0 || endNanos() - other.endNanos() < 0);
+        }
+
+        private long endNanos() {
+            return LocalDeadlines.earliestEnd(sinceNanos, recall.graceMillis());
+        }
+    }
 
     /** How long to wait in the queue if the lock is taken. */
     public enum WaitMode {
@@ -138,14 +156,17 @@ public final class AcquireCall extends NumberedRequest {
         return openCalls.metrics();
     }
 
-    /** Puts off news of the hold that has overtaken its grant. The latest counts. */
-    public void whenHeld(Runnable step) {
-        whenHeld = step;
+    /** Keeps a recall for the grant. Of several, the one that ends the hold first counts. */
+    public void recalledEarly(EarlyRecall next) {
+        EarlyRecall kept = earlyRecall();
+        if (kept == null || next.endsHoldBefore(kept)) {
+            earlyRecall = next;
+        }
     }
 
-    /** The session has the hold, and the caller is about to get it. */
-    public void held() {
-        whenHeld.run();
+    /** Returns null if the acquire was not recalled under its present number. */
+    public @Nullable EarlyRecall earlyRecall() {
+        return earlyRecall != null && earlyRecall.recall.number() == number() ? earlyRecall : null;
     }
 
     public OptionValues options() {

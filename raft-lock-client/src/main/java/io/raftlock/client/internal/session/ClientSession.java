@@ -324,7 +324,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         if (call == null) {
             holds.recalled(recall, sinceNanos);
         } else {
-            call.whenHeld(() -> holds.recalled(recall, sinceNanos));
+            call.recalledEarly(new AcquireCall.EarlyRecall(recall, sinceNanos));
         }
     }
 

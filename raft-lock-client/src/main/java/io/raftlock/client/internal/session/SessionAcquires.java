@@ -174,7 +174,10 @@ final class SessionAcquires {
             return;
         }
         Hold hold = holds.add(call, granted, grant);
-        call.held();
+        AcquireCall.EarlyRecall early = call.earlyRecall();
+        if (early != null) {
+            holds.recalled(early.recall(), early.sinceNanos());
+        }
         if (call.complete(Optional.of(hold))) {
             upgrades.granted(call, hold);
             // A use of a cached lock has no maxHold, and may be over already while its lock stays.
