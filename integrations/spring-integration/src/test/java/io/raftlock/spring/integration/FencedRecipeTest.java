@@ -116,7 +116,7 @@ class FencedRecipeTest {
         String code =
                 Files.readString(
                         Path.of(
-                                "src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
+                                "../spring-integration/src/test/java/io/raftlock/spring/integration/FencedRecipeTest.java"));
         assertThat(code.replaceAll("\\s", "")).contains(recipe.replaceAll("\\s", ""));
     }
 }
