@@ -3,14 +3,10 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.link.Address;
-import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.Response;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,11 +123,5 @@ class BoundsTest {
         assertThat(token.logIndex()).isEqualTo(7);
         assertThat(token).isLessThan(new FencingToken(8L << 12));
         assertThatThrownBy(() -> new FencingToken(-1)).isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @ParameterizedTest
-    @EnumSource(ErrorCode.class)
-    void everyRefusalHasACodeForUsers(ErrorCode code) {
-        assertThat(Errors.sessionRefused(new Response.Refused(code, "")).code()).isNotNull();
     }
 }

@@ -6,6 +6,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,11 +37,7 @@ class ClientAddressTest {
                     () -> nodes.operator().run("members", "update", "n2", "--client", typo) == 0);
             awaitOutput(nodes, 0, "degraded: " + warning, "status");
             awaitOutput(nodes, 2, warning, "transfer", "n2");
-            try (RaftLockClient client =
-                            RaftLockClient.builder()
-                                    .endpoints(addresses.get(0))
-                                    .requestTimeout(Patience.LONG)
-                                    .build();
+            try (RaftLockClient client = TestNodes.client(addresses.get(0)).build();
                     LockGrant grant = client.lock("a").acquire()) {
                 assertThat(grant.isHeld()).isTrue();
             }

@@ -59,12 +59,7 @@ final class LocalNodes implements AutoCloseable {
     }
 
     RaftLockClient client(String name) {
-        return RaftLockClient.builder()
-                .endpoints(endpoints())
-                .clientName(name)
-                .sessionTtl(Patience.LONG)
-                .requestTimeout(Patience.LONG)
-                .build();
+        return TestNodes.client(endpoints()).clientName(name).build();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 import io.raftlock.server.memory.MemoryNode;
 
 import org.junit.jupiter.api.AfterAll;
@@ -36,12 +37,7 @@ class RunLauncherTest {
     @BeforeAll
     static void install() throws IOException {
         node = new MemoryNode();
-        other =
-                RaftLockClient.builder()
-                        .endpoints(node.address())
-                        .sessionTtl(Patience.LONG)
-                        .requestTimeout(Patience.LONG)
-                        .build();
+        other = TestNodes.client(node.address()).build();
         installed = Installation.in(folder, node.address());
     }
 

@@ -7,6 +7,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 import io.raftlock.server.memory.MemoryNode;
 
 import org.junit.jupiter.api.AfterEach;
@@ -27,12 +28,7 @@ class RunOptionsTest {
     @BeforeEach
     void start() throws IOException {
         node = new MemoryNode();
-        other =
-                RaftLockClient.builder()
-                        .endpoints(node.address())
-                        .sessionTtl(Patience.LONG)
-                        .requestTimeout(Patience.LONG)
-                        .build();
+        other = TestNodes.client(node.address()).build();
         program.with("RAFT_LOCK_ENDPOINTS", node.address());
     }
 

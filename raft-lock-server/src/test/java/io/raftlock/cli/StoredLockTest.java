@@ -3,7 +3,7 @@ package io.raftlock.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 import io.raftlock.server.memory.MemoryNode;
 
 import org.junit.jupiter.api.Test;
@@ -14,11 +14,7 @@ class StoredLockTest {
     @Test
     void lockSaysWhatIsStoredUnderANameThatNobodyHolds() throws IOException {
         try (MemoryNode node = new MemoryNode();
-                RaftLockClient client =
-                        RaftLockClient.builder()
-                                .endpoints(node.address())
-                                .requestTimeout(Patience.LONG)
-                                .build()) {
+                RaftLockClient client = TestNodes.client(node.address()).build()) {
             client.latch("import/closed", 3).countDown();
             client.latch("import/open", 1).countDown();
             client.semaphore("pool", 2).resize(5);

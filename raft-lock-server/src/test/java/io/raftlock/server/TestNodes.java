@@ -1,5 +1,6 @@
 package io.raftlock.server;
 
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.config.ConfigLoader;
 
 import java.nio.file.Path;
@@ -34,5 +35,13 @@ public final class TestNodes {
         return starts.stream()
                 .map(start -> start.orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join())
                 .toList();
+    }
+
+    /** Returns a builder of clients whose requests and sessions outlast a slow machine. */
+    public static RaftLockClient.Builder client(String... endpoints) {
+        return RaftLockClient.builder()
+                .endpoints(endpoints)
+                .sessionTtl(Patience.LONG)
+                .requestTimeout(Patience.LONG);
     }
 }

@@ -14,6 +14,7 @@ import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,11 +41,7 @@ class StoredStateClientTest {
     }
 
     private RaftLockClient newClient(Duration requestTimeout) {
-        return RaftLockClient.builder()
-                .endpoints(node.address())
-                .sessionTtl(Patience.LONG)
-                .requestTimeout(requestTimeout)
-                .build();
+        return TestNodes.client(node.address()).requestTimeout(requestTimeout).build();
     }
 
     @AfterEach

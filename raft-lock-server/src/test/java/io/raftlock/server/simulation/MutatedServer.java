@@ -1,9 +1,9 @@
 package io.raftlock.server.simulation;
 
+import io.raftlock.server.mutation.ReloadingLoader;
 import io.raftlock.server.mutation.SourceChange;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,19 +12,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The server, the client and the simulation once more, loaded apart from the rest, with classes
  * compiled from sources that a mutation has changed.
  */
-final class MutatedServer extends ClassLoader {
-    private static final String APART = "io[.]raftlock[.](server|client)[.].*";
-
-    private final Map<String, byte[]> changed;
+final class MutatedServer extends ReloadingLoader {
 
     private MutatedServer(Map<String, byte[]> changed) {
-        super(MutatedServer.class.getClassLoader());
-        this.changed = changed;
+        super("io[.]raftlock[.](server|client)[.].*", changed, UnaryOperator.identity());
     }
 
     static MutatedServer with(List<SourceChange> changes) throws IOException {
@@ -71,32 +68,5 @@ final class MutatedServer extends ClassLoader {
 
     static void runHere(String schedules, long seed) {
         Simulation.run(Narrowed.valueOf(schedules).schedule(seed));
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.matches(APART)) {
-            return super.loadClass(name, resolve);
-        }
-        synchronized (getClassLoadingLock(name)) {
-            Class<?> known = findLoadedClass(name);
-            return known == null ? defined(name) : known;
-        }
-    }
-
-    private Class<?> defined(String name) throws ClassNotFoundException {
-        byte[] bytes = changed.containsKey(name) ? changed.get(name) : asBuilt(name);
-        return defineClass(name, bytes, 0, bytes.length);
-    }
-
-    private byte[] asBuilt(String name) throws ClassNotFoundException {
-        try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-            if (in == null) {
-                throw new ClassNotFoundException(name);
-            }
-            return in.readAllBytes();
-        } catch (IOException unreadable) {
-            throw new ClassNotFoundException(name, unreadable);
-        }
     }
 }

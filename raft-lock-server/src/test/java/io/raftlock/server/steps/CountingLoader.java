@@ -1,13 +1,13 @@
 package io.raftlock.server.steps;
 
+import io.raftlock.server.mutation.ReloadingLoader;
+
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +16,10 @@ import java.util.Map;
  * Loads the project's classes once more, so that they count their {@link Steps}. It uses Byte
  * Buddy's copy of ASM, since the engine brings a version that cannot read Java 17.
  */
-public final class CountingLoader extends ClassLoader {
-    private final Map<String, byte[]> changed;
+public final class CountingLoader extends ReloadingLoader {
 
-    /**
-     * Makes a loader.
-     *
-     * @param changed classes, by their names, that take the place of those that were built
-     */
     public CountingLoader(Map<String, byte[]> changed) {
-        super(CountingLoader.class.getClassLoader());
-        this.changed = changed;
+        super("io[.]raftlock[.](?!server[.]steps[.]Steps$).*", changed, CountingLoader::counting);
     }
 
     /** Calls a static method of this loader's version of a class, and returns what it has found. */
@@ -35,32 +28,6 @@ public final class CountingLoader extends ClassLoader {
         Method check = loadClass(type.getName()).getDeclaredMethod(method, String.class);
         check.setAccessible(true); // One package in two loaders is two packages.
         return ((List<?>) check.invoke(null, argument)).stream().map(String.class::cast).toList();
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith("io.raftlock.") || name.equals(Steps.class.getName())) {
-            return super.loadClass(name, resolve);
-        }
-        synchronized (getClassLoadingLock(name)) {
-            Class<?> known = findLoadedClass(name);
-            if (known != null) {
-                return known;
-            }
-            byte[] bytes = counting(changed.containsKey(name) ? changed.get(name) : asBuilt(name));
-            return defineClass(name, bytes, 0, bytes.length);
-        }
-    }
-
-    private byte[] asBuilt(String name) throws ClassNotFoundException {
-        try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-            if (in == null) {
-                throw new ClassNotFoundException(name);
-            }
-            return in.readAllBytes();
-        } catch (IOException unreadable) {
-            throw new ClassNotFoundException(name, unreadable);
-        }
     }
 
     private static byte[] counting(byte[] original) {
