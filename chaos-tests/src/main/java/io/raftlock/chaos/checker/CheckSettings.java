@@ -10,9 +10,15 @@ import java.util.Set;
  * @param wgl limits of the search for a linearization
  * @param ttlSlackPercent part of a TTL by which clocks may differ
  * @param voidPercent part of the faults that may have no proven effect
+ * @param steadyLeader whether the leader must stay throughout the faults
  */
 public record CheckSettings(
-        Kinds kinds, Times times, WglBudget wgl, int ttlSlackPercent, int voidPercent) {
+        Kinds kinds,
+        Times times,
+        WglBudget wgl,
+        int ttlSlackPercent,
+        int voidPercent,
+        boolean steadyLeader) {
 
     /**
      * Names of the kinds of faults that checks must know.
@@ -86,11 +92,17 @@ public record CheckSettings(
                             Duration.ofSeconds(120)),
                     new WglBudget(8, 200_000, 1_000_000),
                     2,
-                    25);
+                    25,
+                    false);
 
     /** Returns these settings with other kinds of faults. */
     public CheckSettings with(Kinds others) {
-        return new CheckSettings(others, times, wgl, ttlSlackPercent, voidPercent);
+        return new CheckSettings(others, times, wgl, ttlSlackPercent, voidPercent, steadyLeader);
+    }
+
+    /** Returns these settings with or without the requirement that the leader stays. */
+    public CheckSettings withSteadyLeader(boolean isRequired) {
+        return new CheckSettings(kinds, times, wgl, ttlSlackPercent, voidPercent, isRequired);
     }
 
     /** Returns these settings with other bounds in time. */
@@ -98,6 +110,6 @@ public record CheckSettings(
             Duration longestGap, Map<Integer, Duration> byStep, Duration longestAnswer) {
         Times others =
                 new Times(times.afterFault, longestGap, byStep, times.recovery, longestAnswer);
-        return new CheckSettings(kinds, others, wgl, ttlSlackPercent, voidPercent);
+        return new CheckSettings(kinds, others, wgl, ttlSlackPercent, voidPercent, steadyLeader);
     }
 }

@@ -1,12 +1,14 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.RunHistory;
 
 /**
- * A fault that only slows down a leader does not end its leadership. Ignores faults that overlap
- * others or a stall of the machine.
+ * A harmless fault does not end a leadership. Ignores faults that overlap others or a stall of the
+ * machine. If the schedule requires a steady leader, every election that no stall explains is a
+ * violation.
  */
 final class SteadyLeaderCheck extends Check {
     /** How long after another fault an election can still be its effect. */
@@ -16,18 +18,45 @@ final class SteadyLeaderCheck extends Check {
         super(
                 17,
                 "steady leader",
-                "a leader that is slow to apply entries keeps leading",
-                "faults without others around them");
+                "a leader keeps leading if it is only slow to apply entries or loses connections",
+                "harmless faults");
     }
 
     @Override
     void run(Evidence evidence, Findings findings) {
         RunHistory history = evidence.history();
+        if (evidence.settings().steadyLeader()) {
+            findings.examined(history.faults().size());
+            Disruptions.of(history).elections().stream()
+                    .filter(election -> !election.followsStall())
+                    .forEach(
+                            election ->
+                                    findings.add(
+                                            describe(election, history),
+                                            election.seen().atNanos()));
+            return;
+        }
         history.faults().stream()
                 .filter(fault -> evidence.settings().kinds().harmless().contains(fault.kind()))
                 .filter(fault -> !fault.began().leader().isEmpty())
                 .filter(fault -> isAlone(fault, history))
                 .forEach(fault -> check(fault, history, findings));
+    }
+
+    private static String describe(Disruptions.Election election, RunHistory history) {
+        NodeSeen seen = election.seen();
+        FaultInterval last =
+                history.faults().stream()
+                        .filter(fault -> fault.beganNanos() <= seen.atNanos())
+                        .reduce((earlier, later) -> later)
+                        .orElseThrow();
+        return "%s was in term %d after %d, %,d ms after the beginning of %s"
+                .formatted(
+                        seen.node(),
+                        seen.term(),
+                        election.termBefore(),
+                        (seen.atNanos() - last.beganNanos()) / 1_000_000,
+                        last);
     }
 
     private static boolean isAlone(FaultInterval fault, RunHistory history) {

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.Event.Phase;
@@ -121,6 +122,10 @@ public record Validity(List<String> reasons) {
                 .forEach(seen -> terms.add(seen.term()));
         if (aimed && terms.size() < 2) {
             reasons.add("faults were aimed at the leader, and it never changed");
+        }
+        if (evidence.settings().steadyLeader()
+                && Disruptions.of(evidence.history()).electionsAfterStalls() > 0) {
+            reasons.add("the leader had to stay, but the machine stalled and it changed");
         }
     }
 

@@ -81,8 +81,12 @@ public final class ClusterFaults implements Injector {
             case DUPLICATE -> network.shape(targets, Shape.loss(0, step.amount()));
             case DELAY -> network.shape(targets, Shape.delay(step.amount(), step.amount() / 2));
             case THROTTLE -> network.shape(targets, Shape.throttle(step.amount() * 1_000));
-            case RESET -> network.reset(targets, false);
-            case RESET_STORM -> network.reset(targets, true);
+            case RESET -> network.connections().reset(targets);
+            case RESET_LINK -> network.connections().resetLink(targets, step.pick());
+            case RESET_STORM -> network.connections().storm(targets);
+            case RESET_BURST -> network.connections().burst(targets);
+            case CLOSE -> network.connections().close(targets);
+            case REFUSE -> network.connections().refuse(targets, step.pick());
             case SWIZZLE -> network.swizzle(step);
             case WALL_JUMP -> ClockFaults.wallJump(hit, amount);
             case WALL_STROBE -> ClockFaults.wallStrobe(hit, amount);

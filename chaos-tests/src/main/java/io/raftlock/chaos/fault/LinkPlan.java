@@ -18,6 +18,7 @@ public final class LinkPlan {
     private final Network network;
     private final Map<Object, Set<Link>> cuts = new LinkedHashMap<>();
     private final Map<Object, Map<Link, Shape>> shapes = new LinkedHashMap<>();
+    private final Map<Object, Set<Link>> refusals = new LinkedHashMap<>();
 
     public LinkPlan(Network network) {
         this.network = network;
@@ -30,9 +31,19 @@ public final class LinkPlan {
     /** Sets the links that a fault cuts. */
     public void cut(Object fault, Set<Link> links) {
         cuts.put(fault, Set.copyOf(links));
+        network.cut(union(cuts));
+    }
+
+    /** Sets the links on which a fault refuses new connections. */
+    public void refuse(Object fault, Set<Link> links) {
+        refusals.put(fault, Set.copyOf(links));
+        network.refuse(union(refusals));
+    }
+
+    private static Set<Link> union(Map<Object, Set<Link>> byFault) {
         Set<Link> all = new HashSet<>();
-        cuts.values().forEach(all::addAll);
-        network.cut(all);
+        byFault.values().forEach(all::addAll);
+        return all;
     }
 
     /**
@@ -50,6 +61,9 @@ public final class LinkPlan {
         if (cuts.containsKey(fault)) {
             cut(fault, Set.of());
             cuts.remove(fault);
+        }
+        if (refusals.remove(fault) != null) {
+            network.refuse(union(refusals));
         }
         if (shapes.containsKey(fault)) {
             shape(fault, Map.of());

@@ -15,7 +15,6 @@ import java.util.Set;
 
 /** Faults of links between hosts. Owned by the driver's thread. */
 final class NetworkFaults {
-    private static final long STORM_NANOS = 300_000_000;
 
     private final LinkPlan plan;
     private final List<String> nodes;
@@ -105,9 +104,9 @@ final class NetworkFaults {
         return links;
     }
 
-    /** Breaks all connections of the targets once, or repeatedly in a storm. */
-    ActiveFault reset(Targets targets, boolean isStorm) {
-        return new Reset(targets.all(), isStorm ? STORM_NANOS : Long.MAX_VALUE);
+    /** Returns the faults that end connections between the same hosts. */
+    ConnectionFaults connections() {
+        return new ConnectionFaults(plan, nodes, everybody());
     }
 
     ActiveFault swizzle(Step step) {
@@ -143,37 +142,6 @@ final class NetworkFaults {
             Map<Link, Shape> shapes = new HashMap<>();
             links.forEach(link -> shapes.put(link, shape));
             plan.shape(this, shapes);
-        }
-    }
-
-    private final class Reset implements ActiveFault {
-        private final Set<String> hosts;
-        private final long everyNanos;
-        private long broken;
-        private long nextNanos;
-
-        Reset(Set<String> hosts, long everyNanos) {
-            this.hosts = hosts;
-            this.everyNanos = everyNanos;
-            broken = plan.network().reset(hosts, Set.copyOf(everybody()));
-        }
-
-        @Override
-        public void tick(long nowNanos) {
-            if (everyNanos == Long.MAX_VALUE) {
-                return;
-            }
-            if (nextNanos == 0) {
-                nextNanos = nowNanos + everyNanos;
-            } else if (nowNanos - nextNanos >= 0) {
-                nextNanos = nowNanos + everyNanos;
-                broken += plan.network().reset(hosts, Set.copyOf(everybody()));
-            }
-        }
-
-        @Override
-        public String end() {
-            return broken > 0 ? "broke " + broken + " connections" : "";
         }
     }
 

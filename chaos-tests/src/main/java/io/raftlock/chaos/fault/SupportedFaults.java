@@ -73,7 +73,9 @@ public final class SupportedFaults {
                     CLIENT_CUT,
                     SWIZZLE ->
                     unless(Network.Ability.CUT);
-            case RESET, RESET_STORM -> unless(Network.Ability.RESET);
+            case RESET, RESET_LINK, RESET_STORM, RESET_BURST -> unless(Network.Ability.RESET);
+            case CLOSE -> unless(Network.Ability.CLOSE);
+            case REFUSE -> unless(Network.Ability.RESET).or(() -> unless(Network.Ability.REFUSE));
             case LOSS -> unless(Network.Ability.LOSS);
             case DUPLICATE -> unless(Network.Ability.DUPLICATION);
             case DELAY -> unless(Network.Ability.DELAY);

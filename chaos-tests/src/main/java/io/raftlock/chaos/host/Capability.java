@@ -6,6 +6,8 @@ public enum Capability {
     NAMESPACES,
     /** Dropping packets, all or some, by who sends them to whom. */
     PACKET_FILTER,
+    /** Answering packets with a TCP reset. */
+    PACKET_REJECTION,
     /** Packets that come twice. */
     PACKET_DUPLICATION,
     /** Packets of one link that wait for their turn. */

@@ -44,6 +44,7 @@ public final class HostProbe {
         NetworkTrials network = new NetworkTrials(cleanup);
         attempt(Capability.NAMESPACES, network::namespaces);
         after(Capability.NAMESPACES, Capability.PACKET_FILTER, network::filter);
+        after(Capability.PACKET_FILTER, Capability.PACKET_REJECTION, network::reject);
         after(Capability.PACKET_FILTER, Capability.PACKET_DUPLICATION, network::duplicate);
         after(Capability.PACKET_FILTER, Capability.PACKET_THROTTLE, network::throttle);
         attempt(Capability.SOCKET_KILL, network::killSocket);

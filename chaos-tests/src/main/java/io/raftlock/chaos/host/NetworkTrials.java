@@ -53,6 +53,19 @@ final class NetworkTrials {
                 """);
     }
 
+    void reject() {
+        inside(
+                List.of("nft", "-f", "-"),
+                """
+                table ip trial {
+                  chain refusals {
+                    type filter hook input priority 0;
+                    tcp flags & (syn | ack) == syn reject with tcp reset
+                  }
+                }
+                """);
+    }
+
     void duplicate() {
         inside(
                 List.of("nft", "-f", "-"),

@@ -3,6 +3,7 @@ package io.raftlock.chaos.net;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -74,6 +75,19 @@ final class Conversation {
         if (node != null) {
             Pipe.reset(node);
         }
+    }
+
+    /** Closes it at both ends in order. What is on the way is lost. */
+    void close() {
+        closeInOrder(caller);
+        if (node != null) {
+            closeInOrder(node);
+        }
+    }
+
+    /** Sends the end of the stream ahead, because closing with unread bytes sends a reset. */
+    private static void closeInOrder(SocketChannel channel) {
+        ChannelFuture unused = channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE);
     }
 
     private boolean isWhole() {

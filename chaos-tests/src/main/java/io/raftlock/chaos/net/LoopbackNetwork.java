@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /**
  * Hosts that are addresses in 127.0.0.0/8, between which all connections pass through this process.
@@ -16,7 +17,14 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class LoopbackNetwork implements Network {
     /** What such a network can do on any machine. */
     public static final Set<Ability> ABILITIES =
-            Set.copyOf(EnumSet.of(Ability.CUT, Ability.RESET, Ability.DELAY, Ability.THROTTLE));
+            Set.copyOf(
+                    EnumSet.of(
+                            Ability.CUT,
+                            Ability.RESET,
+                            Ability.CLOSE,
+                            Ability.REFUSE,
+                            Ability.DELAY,
+                            Ability.THROTTLE));
 
     private static final List<Integer> PORTS = List.of(RAFT_PORT, CLIENT_PORT, ADMIN_PORT);
     private static final int NETS = 254;
@@ -85,10 +93,30 @@ public final class LoopbackNetwork implements Network {
 
     @Override
     public int reset(Set<String> side, Set<String> other) {
+        return end(side, other, Conversation::reset);
+    }
+
+    @Override
+    public int disconnect(Set<String> side, Set<String> other) {
+        return end(side, other, Conversation::close);
+    }
+
+    @Override
+    public void refuse(Set<Link> links) {
+        requireHosts(links);
+        board.refuse(Set.copyOf(links));
+    }
+
+    @Override
+    public void setRunning(String node, boolean isRunning) {
+        board.setRunning(host(node).name(), isRunning);
+    }
+
+    private int end(Set<String> side, Set<String> other, Consumer<Conversation> how) {
         Set<String> all = new HashSet<>(side);
         all.addAll(other);
         all.forEach(this::host);
-        return board.reset(Set.copyOf(side), Set.copyOf(other));
+        return board.end(Set.copyOf(side), Set.copyOf(other), how);
     }
 
     @Override

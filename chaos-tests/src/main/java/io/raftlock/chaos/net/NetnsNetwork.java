@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Hosts that are network namespaces of this machine, plugged into one switch that drops, repeats or
@@ -30,6 +31,7 @@ public final class NetnsNetwork implements Network {
     private final LinkQueues queues;
     private final Path hostsFile;
     private long resets;
+    private Set<Link> refused = Set.of();
 
     private NetnsNetwork(
             Cleanup cleanup, NetnsLayout layout, Set<Ability> abilities, Path hostsFile) {
@@ -105,6 +107,29 @@ public final class NetnsNetwork implements Network {
     }
 
     @Override
+    public int disconnect(Set<String> side, Set<String> other) {
+        throw new UnsupportedOperationException("this network cannot do " + Ability.CLOSE);
+    }
+
+    // The rules are in the namespaces of the nodes, because few kernels let a bridge reject.
+    @Override
+    public void refuse(Set<Link> links) {
+        if (!links.isEmpty()) {
+            mustHave(Ability.REFUSE);
+        }
+        Stream.concat(refused.stream(), links.stream())
+                .map(Link::to)
+                .distinct()
+                .forEach(
+                        node ->
+                                NetnsLayout.check(
+                                        port(node).namespace(),
+                                        List.of("nft", "-f", "-"),
+                                        filter.refuse(node, links)));
+        refused = Set.copyOf(links);
+    }
+
+    @Override
     public long hits() {
         String counters = inSwitch(List.of("nft", "list", "counters"), "");
         return resets
@@ -162,6 +187,9 @@ public final class NetnsNetwork implements Network {
         Set<Ability> abilities = EnumSet.of(Ability.CUT, Ability.LOSS);
         if (capabilities.has(Capability.SOCKET_KILL)) {
             abilities.add(Ability.RESET);
+        }
+        if (capabilities.has(Capability.PACKET_REJECTION)) {
+            abilities.add(Ability.REFUSE);
         }
         if (capabilities.has(Capability.PACKET_DUPLICATION)) {
             abilities.add(Ability.DUPLICATION);

@@ -19,6 +19,8 @@ public interface Network extends AutoCloseable {
     enum Ability {
         CUT,
         RESET,
+        CLOSE,
+        REFUSE,
         LOSS,
         DUPLICATION,
         DELAY,
@@ -48,10 +50,31 @@ public interface Network extends AutoCloseable {
      */
     int reset(Set<String> side, Set<String> other);
 
+    /**
+     * Closes all connections between hosts of the one side and hosts of the other in order: both
+     * ends read the end of the stream.
+     *
+     * @return how many
+     */
+    int disconnect(Set<String> side, Set<String> other);
+
+    /**
+     * From now on, new connections are refused on exactly these links, each from a caller to a
+     * node. Existing connections stay.
+     */
+    void refuse(Set<Link> links);
+
+    /**
+     * Tells the network whether a node's process runs. Connections to a node that does not run are
+     * refused. Only a network that accepts connections in the nodes' place needs to know.
+     */
+    default void setRunning(String node, boolean isRunning) {}
+
     /** Mends all links. */
     default void heal() {
         cut(Set.of());
         shape(Map.of());
+        refuse(Set.of());
     }
 
     /**

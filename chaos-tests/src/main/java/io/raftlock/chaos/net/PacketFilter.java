@@ -29,6 +29,16 @@ final class PacketFilter {
             }
             """;
 
+    private static final String REFUSALS =
+            """
+            add table ip chaos
+            add chain ip chaos refusals { type filter hook input priority 0; }
+            flush chain ip chaos refusals
+            """;
+
+    private static final String REFUSAL =
+            "add rule ip chaos refusals ip saddr %s tcp flags & (syn | ack) == syn reject with tcp reset\n";
+
     private final Ports ports;
     private final boolean duplicates;
 
@@ -69,6 +79,15 @@ final class PacketFilter {
         }
         shapes.forEach((link, shape) -> script.append(rules(link, shape)));
         return script.toString();
+    }
+
+    /** Returns what makes a node refuse exactly the callers that have one of these links to it. */
+    String refuse(String node, Set<Link> links) {
+        return links.stream()
+                .filter(link -> link.to().equals(node))
+                .sorted()
+                .map(link -> REFUSAL.formatted(from(link).address()))
+                .collect(Collectors.joining("", REFUSALS, ""));
     }
 
     private String leaving() {

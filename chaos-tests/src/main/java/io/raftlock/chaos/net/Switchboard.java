@@ -2,7 +2,6 @@ package io.raftlock.chaos.net;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -14,12 +13,15 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +29,11 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
- * Passes on all connections of a network of loopback addresses. The event loop owns what is here;
- * the methods post to it and wait.
+ * Passes on all connections of a network of loopback addresses. The event loop owns the lines and
+ * conversations; the methods post to it and wait. The caller's thread owns the listeners.
  */
 final class Switchboard {
     private static final Duration BOUND = Duration.ofSeconds(10);
@@ -52,7 +55,11 @@ final class Switchboard {
                     .handler(new Bystander());
     private final Map<Link, Line> lines = new HashMap<>();
     private final Set<Conversation> conversations = new LinkedHashSet<>();
+    private final List<Listener> listeners = new ArrayList<>();
+    private final Set<String> down = new HashSet<>();
     private final AtomicLong hits = new AtomicLong();
+    private Set<Link> refused = Set.of();
+    private Set<Link> cut = Set.of();
 
     /**
      * Listens for each host at the addresses under which it knows the nodes.
@@ -90,12 +97,13 @@ final class Switchboard {
                                         begin(caller, node, target, accepted);
                                     }
                                 });
-        ChannelFuture bound = door.bind(plan.door(caller, node), port);
-        if (!bound.awaitUninterruptibly(BOUND.toMillis()) || !bound.isSuccess()) {
-            throw new IOException(
-                    "cannot listen on %s:%d".formatted(plan.door(caller, node), port),
-                    bound.cause());
-        }
+        Listener listener =
+                new Listener(
+                        new Link(caller, node),
+                        door,
+                        new InetSocketAddress(plan.door(caller, node), port));
+        listener.open(BOUND);
+        listeners.add(listener);
     }
 
     void cut(Set<Link> links) {
@@ -105,6 +113,37 @@ final class Switchboard {
                     lines.forEach((link, line) -> line.cut(links.contains(link)));
                     return tellAll();
                 });
+        cut = links;
+        updateListeners();
+    }
+
+    void refuse(Set<Link> links) {
+        refused = links;
+        updateListeners();
+    }
+
+    void setRunning(String node, boolean isRunning) {
+        if (isRunning ? down.remove(node) : down.add(node)) {
+            updateListeners();
+        }
+    }
+
+    /**
+     * Stops listening wherever callers must be refused: to accept and close would look like a node
+     * that runs. A refusal does not pass a cut link, so callers keep waiting there.
+     */
+    private void updateListeners() {
+        for (Listener listener : listeners) {
+            Link link = listener.link();
+            boolean isCut = cut.contains(link) || cut.contains(new Link(link.to(), link.from()));
+            if (!isCut && (refused.contains(link) || down.contains(link.to()))) {
+                listener.close(BOUND);
+            } else {
+                Unchecked.run(() -> listener.open(BOUND));
+            }
+        }
+        // The socket of a closed channel listens until the event loop has selected again.
+        loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly(BOUND.toMillis());
     }
 
     void shape(Map<Link, Shape> shapes) {
@@ -117,15 +156,15 @@ final class Switchboard {
                 });
     }
 
-    /** Breaks all connections between the two sides, and returns how many. */
-    int reset(Set<String> side, Set<String> other) {
+    /** Ends all connections between the two sides, and returns how many. */
+    int end(Set<String> side, Set<String> other, Consumer<Conversation> how) {
         return call(
                 () -> {
                     List<Conversation> between =
                             conversations.stream()
                                     .filter(each -> each.isBetween(side, other))
                                     .toList();
-                    between.forEach(Conversation::reset);
+                    between.forEach(how);
                     hits.addAndGet(between.size());
                     return between.size();
                 });

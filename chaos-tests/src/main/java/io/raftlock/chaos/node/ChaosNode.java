@@ -39,6 +39,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
 
     private static final Duration TOOL_BOUND = Duration.ofSeconds(5);
 
+    private final Consumer<Boolean> running;
     private final Host host;
     private final NodeSettings settings;
     private final Consumer<Event> events;
@@ -59,6 +60,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
      * Writes the configuration without starting the node.
      *
      * @param members host names of all nodes, including this one
+     * @param running told whether the process runs: before a start or a kill, and after an exit
      * @param events receives each start and exit, on the node's thread
      * @throws IOException if the folders cannot be written
      */
@@ -67,9 +69,11 @@ public final class ChaosNode implements Victim, AutoCloseable {
             List<String> members,
             NodeSettings settings,
             NodeProgram program,
+            Consumer<Boolean> running,
             Consumer<Event> events)
             throws IOException {
         this.host = host;
+        this.running = running;
         this.settings = settings;
         this.events = events;
         data = new DataFolder(settings.dataDir(), settings.configFile());
@@ -146,6 +150,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
         report();
         String journal = settings.journal(name(), life + 1).toString();
         process.environment().put(JournalObserver.VARIABLE, journal);
+        running.accept(true);
         process.start();
         life++;
         isWanted = false;
@@ -190,6 +195,8 @@ public final class ChaosNode implements Victim, AutoCloseable {
     public void kill() {
         report();
         isWanted = true;
+        // First, so that peers that see its connections close are already refused.
+        running.accept(false);
         process.kill();
         report();
         isDue = false;
@@ -270,6 +277,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
             return;
         }
         isReported = true;
+        running.accept(false);
         int exitCode = process.awaitExit(Duration.ZERO);
         boolean isRefused = mayBeRefused && exitCode == ExitCode.CANNOT_START;
         boolean isRemoved = mayBeRemoved && exitCode == ExitCode.REMOVED;

@@ -123,6 +123,12 @@ public final class ChaosCommand implements Callable<Integer> {
     private List<FaultKind> only = List.of();
 
     @Option(
+            names = "--resets",
+            description =
+                    "A random run that only resets, closes and refuses connections, and fails if the leader changes.")
+    private boolean resets;
+
+    @Option(
             names = "--sabotage",
             defaultValue = "",
             paramLabel = "NAME",
@@ -184,6 +190,14 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private void check() {
         require(nodes == 3 || nodes == 5, "--nodes is 3 or 5, but was " + nodes);
+        require(
+                !resets
+                        || (schedule == null
+                                && judged == null
+                                && lostDisks == null
+                                && !smoke
+                                && !controls),
+                "--resets draws its own schedule, so it goes only with options of random runs");
         require(minutes > 0, "--minutes is more than 0, but was " + minutes);
         require(
                 lostDisks == null || lostDisks > 0,
@@ -292,8 +306,15 @@ public final class ChaosCommand implements Callable<Integer> {
             kinds.retainAll(only);
             require(!kinds.isEmpty(), "this machine can do none of " + only);
         }
-        return Schedules.draw(
-                from, nodes, Clients.draw(from), kinds, Duration.ofMinutes(minutes).toMillis());
+        long millis = Duration.ofMinutes(minutes).toMillis();
+        if (resets) {
+            require(
+                    kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
+                    "--resets needs a kind of fault that only ends connections, but there are "
+                            + kinds);
+            return Schedules.drawResets(from, nodes, Clients.draw(from), kinds, millis);
+        }
+        return Schedules.draw(from, nodes, Clients.draw(from), kinds, millis);
     }
 
     private RunOptions options(Schedule chosen, Layout layout) {

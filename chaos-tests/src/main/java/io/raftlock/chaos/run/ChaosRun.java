@@ -4,6 +4,7 @@ import io.raftlock.chaos.checker.FencedStoreCheck;
 import io.raftlock.chaos.checker.Judgement;
 import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.checker.Violation;
+import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.EventLog;
 import io.raftlock.chaos.history.RunHistory;
@@ -160,7 +161,9 @@ public final class ChaosRun {
                 judgement.verdict(),
                 broken,
                 begun(history, firstNanos(judgement)),
-                Summary.of(judgement, broken, history.stalls(), report));
+                Summary.of(judgement, broken, history.stalls(), report)
+                        + "\n  "
+                        + Disruptions.of(history));
     }
 
     private static long firstNanos(Judgement judgement) {
@@ -191,6 +194,7 @@ public final class ChaosRun {
                 "updates lost by the store",
                 Long.toString(FencedStoreCheck.lostUpdates(outcome.evidence().history())));
         facts.put("log entries", Long.toString(outcome.evidence().ledger().entries()));
+        facts.put("disruptions", Disruptions.of(outcome.evidence().history()).toString());
         facts.put("slowness factor", "%.2f".formatted(outcome.slowness()));
         facts.put("stalls of the machine", outcome.evidence().history().stalls().toString());
         facts.put("processors", Integer.toString(Runtime.getRuntime().availableProcessors()));

@@ -53,7 +53,8 @@ final class Judge {
                                         clocks,
                                         clocks,
                                         endingLeadership(),
-                                        names(FaultKind.SLOW_APPLY)))
+                                        names(FaultKind.SLOW_APPLY, FaultKind.REFUSE)))
+                        .withSteadyLeader(options.schedule().steadyLeader())
                         .withBounds(
                                 CheckSettings.DEFAULT.times().gap(),
                                 Bounds.of(

@@ -149,6 +149,7 @@ final class RunProcesses implements AutoCloseable {
                                                 Stream.<Optional<? extends Shim>>of(clock, files)
                                                         .<Shim>flatMap(Optional::stream)
                                                         .toList())),
+                        isRunning -> testBed.network().setRunning(name, isRunning),
                         this::onEvent);
         nodes.put(name, node);
         faultTools.put(

@@ -47,6 +47,14 @@ public enum FaultKind {
     STRAND(FaultCategory.PARTITION, 5_000, LEADER),
     /** All its connections break once. */
     RESET(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, EVERYBODY),
+    /** Its connections with one other node or client break once. */
+    RESET_LINK(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER),
+    /** All its connections break, and so does every new one, for less than an election timeout. */
+    RESET_BURST(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, EVERYBODY),
+    /** All its connections are closed once, in order. */
+    CLOSE(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, EVERYBODY),
+    /** Its connections with a minority of the nodes break, and it refuses their new ones. */
+    REFUSE(FaultCategory.PARTITION, 5_000, LEADER),
     /** All connections break every 300 ms. */
     RESET_STORM(FaultCategory.PACKET, 5_000, EVERYBODY),
     /** Percent of packets lost. */
@@ -144,6 +152,16 @@ public enum FaultKind {
     /** Returns the roles that it can target. */
     public List<Role> roles() {
         return roles;
+    }
+
+    /** Whether it only ends connections, so that a leader can always reach a majority again. */
+    public boolean onlyEndsConnections() {
+        return this == RESET
+                || this == RESET_LINK
+                || this == RESET_BURST
+                || this == RESET_STORM
+                || this == CLOSE
+                || this == REFUSE;
     }
 
     /** Whether its targets are restarted at its end. */

@@ -17,8 +17,10 @@ import java.util.Set;
  * @param seed for all random choices of clients and faults
  * @param nodes number of nodes
  * @param clients names of the workloads, one for each client process
+ * @param steadyLeader whether any election from the first fault on is a violation
  */
-public record Schedule(long seed, int nodes, List<String> clients, List<Step> steps) {
+public record Schedule(
+        long seed, int nodes, List<String> clients, List<Step> steps, boolean steadyLeader) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -27,9 +29,14 @@ public record Schedule(long seed, int nodes, List<String> clients, List<Step> st
         steps = List.copyOf(steps);
     }
 
+    /** Creates a schedule under which leaders may change. */
+    public Schedule(long seed, int nodes, List<String> clients, List<Step> steps) {
+        this(seed, nodes, clients, steps, false);
+    }
+
     /** Returns this schedule with other steps. */
     public Schedule with(List<Step> others) {
-        return new Schedule(seed, nodes, clients, others);
+        return new Schedule(seed, nodes, clients, others, steadyLeader);
     }
 
     /** Returns this schedule with only certain kinds of faults, at unchanged times. */

@@ -21,6 +21,7 @@ public final class Schedules {
     private static final int LEAST_KINDS = 4;
     private static final int RECOVERY_MILLIS = 4_000;
     private static final int OVERLAP_PERCENT = 25;
+    private static final int RESET_GAP_MILLIS = 700;
 
     /** By then the cluster has been asked to replace or to remove a member. */
     private static final int NEW_MEMBER_MILLIS = 3_000;
@@ -39,6 +40,34 @@ public final class Schedules {
         List<Step> steps = new ArrayList<>();
         JqwikSession.run(() -> fill(empty, steps, possible, millis));
         return empty.with(steps);
+    }
+
+    /**
+     * Generates a schedule that only ends connections, and requires that the leader stays. Its
+     * steps do not overlap, because together they could be a partition.
+     *
+     * @param possible kinds that the machine supports, of which at least one only ends connections
+     */
+    public static Schedule drawResets(
+            long seed, int nodes, List<String> clients, Set<FaultKind> possible, long millis) {
+        List<FaultKind> kinds =
+                possible.stream().filter(FaultKind::onlyEndsConnections).sorted().toList();
+        Random random = new Random(seed);
+        List<Step> steps = new ArrayList<>();
+        JqwikSession.run(
+                () -> {
+                    Arbitrary<Step> any = step(kinds);
+                    int after = 0;
+                    for (long at = 0; at < millis; at += after) {
+                        Step next = drawn(any, random).after(after);
+                        steps.add(next);
+                        after =
+                                next.holdMillis()
+                                        + RESET_GAP_MILLIS
+                                        + random.nextInt(RESET_GAP_MILLIS);
+                    }
+                });
+        return new Schedule(seed, nodes, clients, steps, true);
     }
 
     private static void fill(
@@ -137,7 +166,9 @@ public final class Schedules {
     private static Arbitrary<Integer> holds(FaultKind kind) {
         return switch (kind) {
             case PAUSE, FREEZE -> Arbitraries.integers().between(200, 8_000);
-            case RESET -> Arbitraries.integers().between(100, 500);
+            case RESET, RESET_LINK, CLOSE -> Arbitraries.integers().between(100, 500);
+            // A longer one would be a partition.
+            case RESET_BURST -> Arbitraries.integers().between(100, 300);
             // After three seconds a leader transfers its leadership.
             case STALL_DISK -> Arbitraries.integers().between(1_000, 12_000);
             case CLIENT_CUT, JAM, SWIZZLE -> Arbitraries.integers().between(3_000, 8_000);
@@ -166,6 +197,7 @@ public final class Schedules {
                     ONE_WAY,
                     STRAND,
                     RESET_STORM,
+                    REFUSE,
                     LOSS,
                     DUPLICATE,
                     DELAY,
@@ -207,7 +239,11 @@ public final class Schedules {
                     ONE_WAY,
                     STRAND,
                     RESET,
+                    RESET_LINK,
+                    RESET_BURST,
                     RESET_STORM,
+                    CLOSE,
+                    REFUSE,
                     JAM,
                     SWIZZLE,
                     STALL_DISK,

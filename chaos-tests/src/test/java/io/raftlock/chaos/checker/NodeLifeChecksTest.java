@@ -2,6 +2,7 @@ package io.raftlock.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Noted;
@@ -15,6 +16,7 @@ import java.util.Set;
 /** Checks of nodes with an empty disk and of harmless faults (invariants 16, 17). */
 class NodeLifeChecksTest {
     private static final long MILLI = RunFixture.MILLI;
+    private static final CheckSettings STEADY = CheckSettings.DEFAULT.withSteadyLeader(true);
 
     private final RunFixture run = new RunFixture();
 
@@ -120,5 +122,35 @@ class NodeLifeChecksTest {
                 .seen("n2", "LEADER", 2, 9, "", 14_000)
                 .seen("n2", "LEADER", 3, 9, "", 32_000);
         assertThat(leaders()).isEmpty();
+    }
+
+    @Test
+    void aScheduleThatRequiresASteadyLeaderAllowsNoElectionFromItsFirstFaultOn() {
+        run.seen("n2", "LEADER", 2, 9, "", 500)
+                .fault(0, "RESET", "n2", 1_000, 1_100, Disruptions.proof(7))
+                .fault(1, "CLOSE", "n2", 2_000, 2_100, Disruptions.proof(5))
+                .seen("n2", "LEADER", 2, 9, "", 2_500);
+        assertThat(new SteadyLeaderCheck().check(run.evidence(STEADY))).isEmpty();
+
+        run.seen("n3", "CANDIDATE", 3, 9, "", 9_000).seen("n1", "FOLLOWER", 3, 9, "", 9_100);
+        assertThat(new SteadyLeaderCheck().check(run.evidence(STEADY)))
+                .singleElement()
+                .asString()
+                .contains("term 3 after 2", "CLOSE");
+        assertThat(Disruptions.of(run.evidence().history()))
+                .asString()
+                .startsWith("12 connections reset or closed, 1 elections (0 after");
+    }
+
+    @Test
+    void anElectionAfterAStallMakesSuchARunInvalidInstead() {
+        run.seen("n2", "LEADER", 2, 9, "", 500)
+                .fault(0, "RESET", "n2", 1_000, 1_100, Disruptions.proof(7))
+                .event(new Event.MachineStalled(1_000 * MILLI, Event.Part.PROCESSORS, 700 * MILLI))
+                .seen("n3", "LEADER", 3, 9, "", 2_000);
+
+        assertThat(new SteadyLeaderCheck().check(run.evidence(STEADY))).isEmpty();
+        assertThat(Validity.of(run.evidence(STEADY)).reasons())
+                .anyMatch(reason -> reason.contains("the leader had to stay"));
     }
 }

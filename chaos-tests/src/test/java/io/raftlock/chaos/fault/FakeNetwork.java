@@ -16,6 +16,8 @@ final class FakeNetwork implements Network {
     Map<Link, Shape> shapes = Map.of();
     long hits;
     int resets;
+    Set<Link> refused = Set.of();
+    Set<Link> lastReset = Set.of();
 
     @Override
     public Host host(String name) {
@@ -35,7 +37,18 @@ final class FakeNetwork implements Network {
     @Override
     public int reset(Set<String> side, Set<String> other) {
         resets++;
+        lastReset = Link.between(side, other);
         return 3;
+    }
+
+    @Override
+    public int disconnect(Set<String> side, Set<String> other) {
+        return 2;
+    }
+
+    @Override
+    public void refuse(Set<Link> links) {
+        refused = links;
     }
 
     @Override

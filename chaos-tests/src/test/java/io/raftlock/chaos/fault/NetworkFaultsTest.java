@@ -116,6 +116,34 @@ class NetworkFaultsTest {
     }
 
     @Test
+    void aBurstBreaksConnectionsAtEveryTick() {
+        ActiveFault burst = begin(THREE, Step.of(0, FaultKind.RESET_BURST, Role.LEADER, 1));
+        for (long nanos = 1; nanos <= 5; nanos++) {
+            burst.tick(nanos);
+        }
+        assertThat(network.resets).isEqualTo(5);
+    }
+
+    @Test
+    void aResetOfALinkLeavesTheOtherLinks() {
+        begin(THREE, Step.of(0, FaultKind.RESET_LINK, Role.LEADER, 1).pick(2));
+        assertThat(network.lastReset).containsOnly(link("n2", "c1"), link("c1", "n2"));
+    }
+
+    @Test
+    void theLeaderRefusesTheLargestMinorityAndNobodyElse() {
+        ActiveFault oneWay = begin(FIVE, Step.of(0, FaultKind.REFUSE, Role.LEADER, 1));
+        assertThat(network.refused).containsOnly(link("n1", "n2"), link("n3", "n2"));
+        assertThat(network.lastReset).hasSize(4).containsAll(network.refused);
+        oneWay.end();
+
+        ActiveFault both = begin(THREE, Step.of(0, FaultKind.REFUSE, Role.LEADER, 1).pick(3));
+        assertThat(network.refused).containsOnly(link("n3", "n2"), link("n2", "n3"));
+        assertThat(both.end()).isEqualTo("broke 3 connections");
+        assertThat(network.refused).isEmpty();
+    }
+
+    @Test
     void aSwizzleCutsOneAfterTheOtherAndMendsAll() {
         ActiveFault swizzle = begin(THREE, Step.of(0, FaultKind.SWIZZLE, Role.ALL_NODES, 1_000));
         int most = 0;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -94,7 +95,7 @@ class LoopbackNetworkTest {
     }
 
     @Test
-    void aNodeThatIsDownResetsItsCaller() throws Exception {
+    void aNodeThatDoesNotListenYetResetsItsCaller() throws Exception {
         n2.close();
         try (Socket caller = dial("n1")) {
             assertReset(caller);
@@ -221,6 +222,51 @@ class LoopbackNetworkTest {
             assertThat(other.node.getInputStream().read()).isEqualTo(1);
             assertThat(network.reset(N2, N1)).isZero();
             assertThat(network.hits()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void anOrderlyCloseEndsTheStreamAtBothEnds() throws Exception {
+        try (Pair pair = connect("n1")) {
+            write(pair.caller, new byte[] {1});
+            assertThat(pair.node.getInputStream().read()).isEqualTo(1);
+
+            assertThat(network.disconnect(N1, N2)).isEqualTo(1);
+
+            assertThat(pair.caller.getInputStream().read()).isEqualTo(-1);
+            assertThat(pair.node.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    // -- refusals
+
+    @Test
+    void aNodeThatDoesNotRunRefusesCallersUnlessTheirLinkIsCut() throws Exception {
+        network.setRunning("n2", false);
+        assertThatThrownBy(() -> dial("n1")).isInstanceOf(ConnectException.class);
+
+        network.cut(Link.between(N1, N2));
+        try (Socket caller = dial("n1")) {
+            assertSilent(caller);
+        }
+        assertThatThrownBy(() -> dial("c1")).isInstanceOf(ConnectException.class);
+
+        network.setRunning("n2", true);
+        connect("c1").close();
+    }
+
+    @Test
+    void aRefusalIsOfNewConnectionsOfOneCaller() throws Exception {
+        try (Pair old = connect("n1")) {
+            network.refuse(Set.of(new Link("n1", "n2")));
+
+            assertThatThrownBy(() -> dial("n1")).isInstanceOf(ConnectException.class);
+            connect("c1").close();
+            write(old.caller, new byte[] {1});
+            assertThat(old.node.getInputStream().read()).isEqualTo(1);
+
+            network.heal();
+            connect("n1").close();
         }
     }
 

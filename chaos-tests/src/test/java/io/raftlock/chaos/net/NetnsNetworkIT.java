@@ -37,6 +37,7 @@ class NetnsNetworkIT {
         Machine.needs(
                 Capability.NAMESPACES,
                 Capability.PACKET_FILTER,
+                Capability.PACKET_REJECTION,
                 Capability.PACKET_DUPLICATION,
                 Capability.PACKET_THROTTLE,
                 Capability.SOCKET_KILL);
@@ -133,6 +134,20 @@ class NetnsNetworkIT {
         assertThat(network.hits()).isGreaterThan(before);
         network.shape(Map.of());
         assertFast("n1", "n2");
+    }
+
+    @Test
+    void aRefusalIsOfNewConnectionsOfOneCaller() {
+        assertThat(ask("n1", "connect n2")).isEqualTo("ok");
+        network.refuse(Set.of(new Link("n1", "n2")));
+
+        assertThat(ask("n1", "connect n2")).startsWith("ConnectException");
+        assertThat(ask("n1", "echo n2 2000")).isEqualTo("ok");
+        assertThat(ask("c1", "connect n2")).isEqualTo("ok");
+        assertThat(ask("n2", "connect n1")).isEqualTo("ok");
+
+        network.heal();
+        assertThat(ask("n1", "connect n2")).isEqualTo("ok");
     }
 
     @Test

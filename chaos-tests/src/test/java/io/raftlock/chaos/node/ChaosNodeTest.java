@@ -181,6 +181,7 @@ class ChaosNodeTest {
                 List.of("n1", "n2"),
                 NodeSettings.in(folder.resolve("n1"), folder.resolve("journals")),
                 new NodeProgram(List.of(), List.of(), Map.of("EXTRA", "more")),
+                isRunning -> {},
                 events::add);
     }
 

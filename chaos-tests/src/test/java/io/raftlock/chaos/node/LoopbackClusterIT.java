@@ -84,6 +84,7 @@ class LoopbackClusterIT {
                 NODES,
                 NodeSettings.in(folder.resolve(host.name()), folder.resolve("journals")),
                 NodeProgram.built(),
+                isRunning -> {},
                 events::add);
     }
 

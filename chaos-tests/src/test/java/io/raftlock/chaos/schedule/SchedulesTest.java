@@ -72,6 +72,20 @@ class SchedulesTest {
     }
 
     @Test
+    void aScheduleOfResetsOnlyEndsConnectionsOneStepAtATime() throws IOException {
+        Schedule schedule = Schedules.drawResets(1, 3, CLIENTS, ALL, 600_000);
+        List<Step> steps = schedule.steps();
+
+        assertThat(steps)
+                .extracting(Step::kind)
+                .hasSameElementsAs(ALL.stream().filter(FaultKind::onlyEndsConnections).toList());
+        assertThat(IntStream.range(1, steps.size()))
+                .allMatch(i -> steps.get(i).afterMillis() > steps.get(i - 1).holdMillis());
+        assertThat(schedule.lengthMillis()).isBetween(590_000L, 610_000L);
+        assertThat(Schedule.parse(schedule.only(ALL).json()).steadyLeader()).isTrue();
+    }
+
+    @Test
     void twoDisksAreNotBrokenAtOnce() {
         assertOneAtATime(FaultKind::isOfDisks);
     }
