@@ -166,6 +166,27 @@ public final class AcquireOptions {
         return with(next -> next.cacheFor = Durations.requireCacheTime(time));
     }
 
+    /**
+     * Sets whether {@link DistributedLock#unlock}, {@link LockGrant#release} and {@link
+     * LockGrant#close} return without waiting for the cluster. A caller that takes one lock after
+     * another then needs one round trip for each instead of two. Default: the setting of the client
+     * ({@link RaftLockClient.Builder#asyncRelease}).
+     *
+     * <p>This client's later acquires and queries see the lock as released, and {@link
+     * RaftLockClient#close} waits for the release. Other clients find the lock taken until the
+     * release has arrived. A loss that the client knows of is still thrown. One that it learns of
+     * later is logged, and reported to {@link SessionListener#onLostBeforeRelease} and {@link
+     * LockGrant#lost}. While 1,024 releases are outstanding, further ones wait.
+     *
+     * <p>Has no effect on {@link LockGrant#releaseAsync}, {@link LockGrant#detach}, {@link
+     * DistributedLock#runAsync} or elections.
+     *
+     * @param enabled false to wait for the cluster's confirmation
+     */
+    public AcquireOptions asyncRelease(boolean enabled) {
+        return with(next -> next.asyncRelease = enabled);
+    }
+
     @Override
     public String toString() {
         List<String> set = new ArrayList<>();
@@ -177,6 +198,9 @@ public final class AcquireOptions {
         }
         if (values.cacheFor != null) {
             set.add("cacheFor " + Durations.seconds(values.cacheFor));
+        }
+        if (values.asyncRelease != null) {
+            set.add("asyncRelease " + values.asyncRelease);
         }
         if (policy != null) {
             set.add("whenUnavailable " + policy);

@@ -343,6 +343,7 @@ public final class RaftLockClient implements AutoCloseable {
         private Duration sessionTtl = Duration.ofSeconds(10);
         private Duration requestTimeout = Duration.ofSeconds(5);
         private Duration cacheFor = Duration.ZERO;
+        private boolean asyncRelease;
         private String clientName = "";
         private @Nullable Executor callbackExecutor;
         private UnavailablePolicy whenUnavailable = UnavailablePolicy.WAIT;
@@ -434,6 +435,17 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public Builder cacheFor(Duration time) {
             cacheFor = Durations.requireCacheTime(time);
+            return this;
+        }
+
+        /**
+         * Sets whether releases return without waiting for the cluster. Default: false.
+         *
+         * @param enabled for all acquires without a setting of their own; see {@link
+         *     AcquireOptions#asyncRelease}
+         */
+        public Builder asyncRelease(boolean enabled) {
+            asyncRelease = enabled;
             return this;
         }
 
@@ -554,6 +566,7 @@ public final class RaftLockClient implements AutoCloseable {
                             cacheFor,
                             longWaitThreshold,
                             whenUnavailable,
+                            asyncRelease,
                             clientName,
                             login,
                             callbackExecutor,

@@ -50,4 +50,14 @@ public interface SessionListener {
      * @param reason why it ended
      */
     default void onLost(LossReason reason) {}
+
+    /**
+     * A lock was lost before its release took effect, and its holder has not been told, because it
+     * did not wait for the release ({@link AcquireOptions#asyncRelease}). A release that waits
+     * throws {@link LockLostException} instead. If the session has ended, {@link #onLost} follows.
+     *
+     * @param lockName as of {@link LockGrant#lockName}
+     * @param reason why it was lost
+     */
+    default void onLostBeforeRelease(String lockName, LossReason reason) {}
 }

@@ -6,6 +6,7 @@ import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.calls.AcquireRouter;
 import io.raftlock.client.internal.locks.Elections;
+import io.raftlock.client.internal.session.AsyncReleases;
 
 import java.time.Duration;
 import java.util.Queue;
@@ -80,14 +81,18 @@ public final class Shutdown {
         }
     }
 
-    /** Cancels the take-ups that are under way, and waits for the cluster to confirm that. */
-    private void awaitTakeUps(long deadline) {
-        CallPromise<Boolean> cancelled = CallPromise.forThisThread(loop);
-        loop.execute(() -> poll(() -> !router.cancelTakeUps(), cancelled));
+    /**
+     * Cancels the take-ups that are under way, and waits for the cluster to confirm that and the
+     * releases that nobody else waits for.
+     */
+    private void awaitConfirmations(long deadline) {
+        CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
+        AsyncReleases releases = router.keeper().asyncReleases();
+        loop.execute(() -> poll(() -> !router.cancelTakeUps() && releases.isEmpty(), confirmed));
         if (!loop.inLoop()) {
-            cancelled.await(loop, deadline);
+            confirmed.await(loop, deadline);
         }
-        boolean unused = cancelled.giveUp();
+        boolean unused = confirmed.giveUp();
     }
 
     /** Closes the client within two seconds. Does nothing the second time. */
@@ -103,7 +108,7 @@ public final class Shutdown {
                 loop.execute(router::drain);
                 elections.awaitEnd(LISTENERS_NANOS);
             }
-            awaitTakeUps(deadline - SESSION_NANOS);
+            awaitConfirmations(deadline - SESSION_NANOS);
             loop.execute(() -> router.close(() -> closed.complete(true)));
             if (!loop.inLoop()) {
                 closed.await(loop, deadline);

@@ -35,6 +35,9 @@ public final class OptionValues implements Cloneable {
     /** Whether nobody expects the wait to end: it is neither timed nor warned of. */
     public boolean isPatient;
 
+    /** Null for that of the client. */
+    public @Nullable Boolean asyncRelease;
+
     public boolean replacesMinHold;
     public boolean failsIfUnavailable;
 

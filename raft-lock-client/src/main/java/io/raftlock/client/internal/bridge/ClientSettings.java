@@ -24,6 +24,7 @@ public record ClientSettings(
         Duration cacheFor,
         Duration longWaitThreshold,
         UnavailablePolicy whenUnavailable,
+        boolean asyncRelease,
         String clientName,
         @Nullable Login login,
         @Nullable Executor callbackExecutor,

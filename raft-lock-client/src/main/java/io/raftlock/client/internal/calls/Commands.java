@@ -88,7 +88,7 @@ public final class Commands {
         loop.requireOffLoop();
         CommandCall call = new CommandCall(name, request, CallPromise.forThisThread(loop));
         try {
-            call.begin(loop, () -> keeper.command(call));
+            call.begin(loop, () -> keeper.asyncReleases().afterOutstanding(call, () -> send(call)));
             call.promise().await(loop, context.requestDeadline());
             if (call.promise().giveUp()) {
                 throw withdraw(call) ? context.unavailable() : Errors.commandUnconfirmed(name);
@@ -97,6 +97,10 @@ public final class Commands {
             throw Errors.closed();
         }
         return call.promise().get();
+    }
+
+    private void send(CommandCall call) {
+        call.runOrFail(() -> keeper.command(call));
     }
 
     /** Returns the time by the client's clock, which tests replace. */
@@ -109,6 +113,7 @@ public final class Commands {
         CallPromise<Boolean> withdrawn = CallPromise.forThisThread(loop);
         loop.execute(
                 () -> {
+                    keeper.asyncReleases().giveUp(call);
                     NumberedRequest.Session in = call.session();
                     withdrawn.complete(in == null || in.withdraw(call));
                 });

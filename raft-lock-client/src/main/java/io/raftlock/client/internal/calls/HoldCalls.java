@@ -14,6 +14,7 @@ import io.raftlock.client.internal.hold.CachedLock;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.client.internal.session.AsyncReleases;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +28,14 @@ public final class HoldCalls {
 
     private final Loop loop;
     private final AcquireRouter router;
+    private final AsyncReleases asyncReleases;
     private final RandomGenerator secrets;
     private final Callbacks callbacks;
 
     HoldCalls(ClientContext context, AcquireRouter router) {
         this.loop = context.loop();
         this.router = router;
+        this.asyncReleases = router.keeper().asyncReleases();
         this.secrets = context.platform().secrets();
         this.callbacks = context.callbacks();
     }
@@ -43,13 +46,19 @@ public final class HoldCalls {
     }
 
     /**
-     * Releases, and waits for the answer or the end of the session.
+     * Releases, and waits for the answer or the end of the session unless the hold's options say
+     * otherwise.
      *
      * @throws LockLostException if the hold had ended before
      */
     public void release(Hold hold) {
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
-        startRelease(hold, promise);
+        if (end(hold, promise) && !staysCached(hold, promise)) {
+            if (hold.isAsyncRelease() && asyncReleases.tryStart(hold, router::release)) {
+                return;
+            }
+            send(new ReleaseCall(hold, promise, null));
+        }
         promise.await(loop);
         Hold unused = promise.get();
     }
@@ -82,7 +91,9 @@ public final class HoldCalls {
     CompletableFuture<Void> releaseAsync(Hold hold) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         Release release = new Release(future);
-        startRelease(hold, release.promise);
+        if (end(hold, release.promise) && !staysCached(hold, release.promise)) {
+            send(new ReleaseCall(hold, release.promise, null));
+        }
         return future;
     }
 
@@ -94,7 +105,13 @@ public final class HoldCalls {
     DetachedHold detach(Hold hold, long reservedMillis) {
         long secret = newSecret();
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
-        startRelease(hold, promise, new ReleaseCall.Reservation(reservedMillis, secret));
+        if (end(hold, promise)) {
+            ReleaseCall call =
+                    new ReleaseCall(
+                            hold, promise, new ReleaseCall.Reservation(reservedMillis, secret));
+            Runnable detach = () -> call.runOrFail(() -> router.release(call));
+            begin(call, () -> asyncReleases.afterOutstanding(call, detach));
+        }
         promise.await(loop);
         Hold unused = promise.get();
         return ApiAccess.get().detachedHold(hold.label(), hold.grantedToken(), secret);
@@ -117,25 +134,33 @@ public final class HoldCalls {
         return secret;
     }
 
-    private void startRelease(Hold hold, CallPromise<Hold> promise) {
-        startRelease(hold, promise, null);
+    /** Ends the hold here. If it was over, fails the promise and returns false. */
+    private static boolean end(Hold hold, CallPromise<Hold> promise) {
+        if (hold.startRelease()) {
+            return true;
+        }
+        LossReason reason = hold.lossReason();
+        promise.fail(() -> lostOrReleased(hold, reason));
+        return false;
     }
 
-    private void startRelease(
-            Hold hold, CallPromise<Hold> promise, ReleaseCall.@Nullable Reservation reservation) {
-        if (!hold.startRelease()) {
-            LossReason reason = hold.lossReason();
-            promise.fail(() -> lostOrReleased(hold, reason));
-            return;
-        }
+    /** Returns whether the lock stays with this client, and completes the promise if so. */
+    private static boolean staysCached(Hold hold, CallPromise<Hold> promise) {
         CachedLock cached = hold.cached();
-        if (reservation == null && cached != null && cached.keep()) {
+        if (cached != null && cached.keep()) {
             promise.complete(hold);
-            return;
+            return true;
         }
-        ReleaseCall call = new ReleaseCall(hold, promise, reservation);
+        return false;
+    }
+
+    private void send(ReleaseCall call) {
+        begin(call, () -> router.release(call));
+    }
+
+    private void begin(ReleaseCall call, Runnable step) {
         try {
-            call.begin(loop, () -> router.release(call));
+            call.begin(loop, step);
         } catch (RejectedExecutionException closed) {
             call.lost(LossReason.CLIENT_CLOSED);
         }

@@ -58,12 +58,12 @@ public final class Queries {
 
     /** Asks for the holder of the lock, regardless of interrupts; empty if there is none. */
     public Optional<LockInfo> describe(LockName name) {
-        return ask(DescribeCalls.holder(name, CallPromise.forThisThread(loop)), requestTimeout);
+        return ask(DescribeCalls.holder(name, CallPromise.forThisThread(loop)));
     }
 
     /** Asks for all holders and waiters of the lock; empty if there are none. */
     public Optional<LockDetails> details(LockName name) {
-        return ask(DescribeCalls.details(name, CallPromise.forThisThread(loop)), requestTimeout);
+        return ask(DescribeCalls.details(name, CallPromise.forThisThread(loop)));
     }
 
     /** Sends a request that changes nothing; empty if the answer is that the lock is free. */
@@ -74,22 +74,31 @@ public final class Queries {
                         name,
                         request,
                         response -> answer.isInstance(response) ? answer.cast(response) : null,
-                        CallPromise.forThisThread(loop)),
-                requestTimeout);
+                        CallPromise.forThisThread(loop)));
     }
 
     /** Returns how long the cluster took to answer, regardless of interrupts. */
     public Duration ping(Duration timeout) {
         long start = loop.nanoTime();
-        Optional<LockInfo> unused =
-                ask(DescribeCalls.ping(CallPromise.forThisThread(loop)), timeout);
+        DescribeCalls.DescribeCall<LockInfo> call =
+                DescribeCalls.ping(CallPromise.forThisThread(loop));
+        Optional<LockInfo> unused = await(call, () -> keeper.describe(call), timeout);
         return Duration.ofNanos(loop.nanoTime() - start);
     }
 
-    private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call, Duration timeout) {
+    /** Reads do not go through the log, so they would overtake releases that were not awaited. */
+    private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call) {
+        return await(
+                call,
+                () -> keeper.asyncReleases().afterOutstanding(call, () -> keeper.describe(call)),
+                requestTimeout);
+    }
+
+    private <T> Optional<T> await(
+            DescribeCalls.DescribeCall<T> call, Runnable start, Duration timeout) {
         loop.requireOffLoop();
         try {
-            loop.execute(() -> keeper.describe(call));
+            loop.execute(start);
             call.promise().await(loop, Durations.deadline(loop, Durations.nanos(timeout)));
             if (call.promise().giveUp()) {
                 loop.execute(() -> keeper.giveUp(call));

@@ -20,6 +20,7 @@ import java.util.Objects;
  *
  * @param whenUnavailable the policy of the options, or else of the client
  * @param cacheNanos how long the lock stays with the client after its release, or 0
+ * @param asyncRelease whether the owner does not wait for its release
  * @param detached the hold to take up, or null
  * @param inUse numbers of the acquires whose cached locks the owner is using
  * @param readHold that the owner upgrades, or null
@@ -29,6 +30,7 @@ public record AcquireSpec(
         OptionValues options,
         UnavailablePolicy whenUnavailable,
         long cacheNanos,
+        boolean asyncRelease,
         @Nullable DetachedHold detached,
         List<Long> inUse,
         @Nullable Hold readHold) {
@@ -57,8 +59,19 @@ public record AcquireSpec(
                 values.isCacheable() && lock.isSingleMutex()
                         ? Objects.requireNonNullElse(values.cacheFor, client.cacheFor()).toNanos()
                         : 0;
+        // The hold that passes a latch is not the user's, who must not hear of its loss.
+        boolean asyncRelease =
+                lock.mode().kind() != LockMode.Kind.LATCH
+                        && Objects.requireNonNullElse(values.asyncRelease, client.asyncRelease());
         return new AcquireSpec(
-                values.request(lock, owner), values, policy, cacheNanos, null, List.of(), null);
+                values.request(lock, owner),
+                values,
+                policy,
+                cacheNanos,
+                asyncRelease,
+                null,
+                List.of(),
+                null);
     }
 
     /** Whether a lock that has stayed with this client is as good as a grant of the cluster. */
@@ -74,20 +87,31 @@ public record AcquireSpec(
         return cachedInUse.isEmpty() && read == null
                 ? this
                 : new AcquireSpec(
-                        lock, options, whenUnavailable, cacheNanos, detached, cachedInUse, read);
+                        lock,
+                        options,
+                        whenUnavailable,
+                        cacheNanos,
+                        asyncRelease,
+                        detached,
+                        cachedInUse,
+                        read);
     }
 
     public AcquireSpec takingUp(DetachedHold hold) {
-        return new AcquireSpec(lock, options, whenUnavailable, 0, hold, inUse, readHold);
+        return new AcquireSpec(
+                lock, options, whenUnavailable, 0, asyncRelease, hold, inUse, readHold);
     }
 
-    /** Returns the acquire of a candidate, of which nobody expects an end. */
+    /**
+     * Returns the acquire of a candidate, of which nobody expects an end. Its release is awaited.
+     */
     public AcquireSpec patient() {
         return new AcquireSpec(
                 lock,
                 options.with(next -> next.isPatient = true),
                 whenUnavailable,
                 0,
+                false,
                 detached,
                 inUse,
                 readHold);

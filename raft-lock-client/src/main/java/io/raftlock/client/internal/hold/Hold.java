@@ -61,6 +61,7 @@ public final class Hold {
     // Set before anybody has the hold.
     private ClientMetrics metrics = ClientMetrics.NONE;
     private long heldSinceNanos;
+    private boolean asyncRelease;
 
     /** Null until somebody has received the hold, and again after a warning. */
     private volatile @Nullable Holder holder;
@@ -159,6 +160,16 @@ public final class Hold {
             heldSinceNanos = loop.nanoTime();
             metrics.held(1);
         }
+    }
+
+    /** The owner is about to receive the hold. */
+    public void setAsyncRelease(boolean enabled) {
+        asyncRelease = enabled;
+    }
+
+    /** Whether the owner does not wait for its release. */
+    public boolean isAsyncRelease() {
+        return asyncRelease;
     }
 
     /** Nobody has received the hold. */
@@ -351,8 +362,13 @@ public final class Hold {
         LossReason first = end(new State.Over(reason)).lost;
         if (first != null) {
             whenRevoked.run();
-            callbacks.run(() -> lost.complete(first));
+            reportLoss(first, callbacks);
         }
+    }
+
+    /** Completes {@link #lost}. */
+    public void reportLoss(LossReason reason, Callbacks callbacks) {
+        callbacks.run(() -> lost.complete(reason));
     }
 
     /** Ends the hold unless it is over, and returns how it ended. */

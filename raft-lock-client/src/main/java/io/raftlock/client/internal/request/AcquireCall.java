@@ -43,6 +43,8 @@ public final class AcquireCall extends NumberedRequest {
     private boolean hasWarned;
     private @Nullable Hold readHold;
     private @Nullable EarlyRecall earlyRecall;
+    private long precedingRelease;
+    private boolean triesFirst;
 
     /** Set before any other thread has the call. */
     private @Nullable Supplier<RuntimeException> unavailable;
@@ -152,6 +154,27 @@ public final class AcquireCall extends NumberedRequest {
         return waitMode != WaitMode.NONE;
     }
 
+    /**
+     * Sets how the acquire follows releases that were not awaited, before it gets a number.
+     *
+     * @param release the sequence number of the latest one, or 0 if none is outstanding
+     * @param asTry whether it is sent as a try, although its caller waits
+     */
+    public void follow(long release, boolean asTry) {
+        precedingRelease = release;
+        triesFirst = asTry;
+    }
+
+    /** See {@link #follow}. */
+    public long precedingRelease() {
+        return precedingRelease;
+    }
+
+    /** See {@link #follow}. */
+    public boolean triesFirst() {
+        return triesFirst;
+    }
+
     public ClientMetrics metrics() {
         return openCalls.metrics();
     }
@@ -223,7 +246,7 @@ public final class AcquireCall extends NumberedRequest {
 
     /** The lock is taken, and the acquire waits in its queue. */
     public void queued() {
-        if (inGracePeriod) {
+        if (inGracePeriod && !isBehindRelease()) {
             end();
         }
     }
@@ -240,7 +263,13 @@ public final class AcquireCall extends NumberedRequest {
 
     private boolean isKnownToBeTaken() {
         Session in = session();
-        return stage == Stage.QUEUED && in != null && in.hasLeader();
+        return stage == Stage.QUEUED && in != null && in.hasLeader() && !isBehindRelease();
+    }
+
+    /** Whether the call may be queued behind a hold that this client has released. */
+    private boolean isBehindRelease() {
+        Session in = session();
+        return in != null && in.isBehindRelease(this);
     }
 
     /** Sets how the call fails if its time is up and the cluster has not said why. */
@@ -254,7 +283,10 @@ public final class AcquireCall extends NumberedRequest {
 
     public boolean complete(Optional<Hold> hold) {
         timer.cancel();
-        hold.ifPresent(openCalls::measure);
+        if (hold.isPresent()) {
+            hold.get().setAsyncRelease(spec.asyncRelease());
+            openCalls.measure(hold.get());
+        }
         boolean isFirst = promise.complete(hold);
         if (isFirst) {
             openCalls.settled(
@@ -368,11 +400,10 @@ public final class AcquireCall extends NumberedRequest {
         }
         boolean isCached = spec.cacheNanos() > 0;
         LockRequest lock =
-                isTry()
+                isTry() || triesFirst
                         ? lock().withCaching(isCached, List.of())
                         : lock().untimed().withCaching(isCached, spec.inUse());
-        return options()
-                .extras
-                .addTo(new Request.Acquire(in, number(), answeredUpTo, mayQueue(), lock));
+        boolean queue = mayQueue() && !triesFirst;
+        return options().extras.addTo(new Request.Acquire(in, number(), answeredUpTo, queue, lock));
     }
 }

@@ -41,6 +41,9 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
 
         /** Whether the client is connected to a node that has shown that it leads. */
         boolean hasLeader();
+
+        /** Whether a release that was made before the call, and not awaited, is outstanding. */
+        boolean isBehindRelease(AcquireCall call);
     }
 
     /**
@@ -48,14 +51,16 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
      * for the result.
      */
     public final void begin(Loop loop, Runnable step) {
-        loop.execute(
-                () -> {
-                    try {
-                        step.run();
-                    } catch (RuntimeException | Error thrown) {
-                        failed(thrown);
-                    }
-                });
+        loop.execute(() -> runOrFail(step));
+    }
+
+    /** Runs a step of the request, which fails if that throws. */
+    public final void runOrFail(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error thrown) {
+            failed(thrown);
+        }
     }
 
     /** Adds the request to a session, which numbers it when it is sent. */

@@ -40,6 +40,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private final SessionHolds holds;
     private final SessionAcquires acquires;
     private final SessionAnswers answers;
+    private final AsyncReleases asyncReleases;
     private volatile @Nullable Opened opened;
     private volatile @Nullable LossReason ended;
 
@@ -80,14 +81,21 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      * @param usedNumbers numbers up to this one are not used: late messages may refer to requests
      *     of the previous session
      */
-    ClientSession(ClientContext context, LeaderLink link, long usedNumbers, Keeper keeper) {
+    ClientSession(
+            ClientContext context,
+            LeaderLink link,
+            long usedNumbers,
+            AsyncReleases asyncReleases,
+            Keeper keeper) {
         RandomGenerator secrets = context.platform().secrets();
         this.loop = context.loop();
         this.sender = new RequestSender(loop, link, context.platform().random(), usedNumbers);
         this.secret = new SessionSecret(secrets.nextLong(), secrets.nextLong());
         this.keeper = keeper;
+        this.asyncReleases = asyncReleases;
         this.holds = new SessionHolds(loop, context.callbacks(), this, sender);
-        this.acquires = new SessionAcquires(this, loop, sender, holds, context.callbacks());
+        this.acquires =
+                new SessionAcquires(this, loop, sender, holds, asyncReleases, context.callbacks());
         this.answers = new SessionAnswers(this, sender, holds, acquires, keeper);
     }
 
@@ -152,6 +160,11 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     @Override
     public boolean hasLeader() {
         return sender.hasLeader();
+    }
+
+    @Override
+    public boolean isBehindRelease(AcquireCall call) {
+        return asyncReleases.isOutstanding(call.precedingRelease());
     }
 
     boolean isAttached() {

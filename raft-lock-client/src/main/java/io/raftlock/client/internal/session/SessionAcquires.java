@@ -17,6 +17,7 @@ import io.raftlock.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,15 +34,25 @@ final class SessionAcquires {
      */
     private static final int MAX_RESUBMISSIONS = 10;
 
+    /** The refusals that a hold can cause whose release has been overtaken. */
+    private static final Set<ErrorCode> CAUSED_BY_HOLDS =
+            EnumSet.of(
+                    ErrorCode.NOT_AVAILABLE,
+                    ErrorCode.ALREADY_HELD,
+                    ErrorCode.WRONG_KIND,
+                    ErrorCode.UPGRADE_NOT_ALLOWED,
+                    ErrorCode.LIMIT_REACHED);
+
     private final ClientSession session;
     private final Loop loop;
     private final RequestSender sender;
     private final SessionHolds holds;
+    private final AsyncReleases asyncReleases;
     private final Callbacks callbacks;
     private final AcquireQueue queue = new AcquireQueue();
     private final Upgrades upgrades = new Upgrades();
 
-    /** Acquires to be sent again under a new number, after a pause. */
+    /** Acquires without a number, which wait for a pause to end or for earlier releases. */
     private final Set<AcquireCall> delayed = new LinkedHashSet<>();
 
     SessionAcquires(
@@ -49,11 +60,13 @@ final class SessionAcquires {
             Loop loop,
             RequestSender sender,
             SessionHolds holds,
+            AsyncReleases asyncReleases,
             Callbacks callbacks) {
         this.session = session;
         this.loop = loop;
         this.sender = sender;
         this.holds = holds;
+        this.asyncReleases = asyncReleases;
         this.callbacks = callbacks;
     }
 
@@ -69,7 +82,40 @@ final class SessionAcquires {
                 release(lapsed);
             }
         }
+        sendBehindReleases(call);
+    }
+
+    /**
+     * Sends the acquire right behind the releases that were not awaited, so that they can share a
+     * log entry. It overtakes one that has to be repeated, which must do no harm.
+     */
+    private void sendBehindReleases(AcquireCall call) {
+        boolean releasesAnotherLock = false;
+        for (Hold released : asyncReleases.of(call.owner())) {
+            if (!call.overlaps(released.owner(), released.names())) {
+                releasesAnotherLock = true;
+            } else if (!released.mode().equals(call.lock().mode())) {
+                // As an upgrade or a downgrade, it would pass the queue.
+                sendAfterReleases(call);
+                return;
+            }
+        }
+        // An owner that waits while it seems to hold a lock can close a cycle that does not exist,
+        // and the cluster may refuse another client for it.
+        call.follow(asyncReleases.latest(), releasesAnotherLock && !call.isTry());
         sender.submit(call);
+    }
+
+    private void sendAfterReleases(AcquireCall call) {
+        call.follow(0, false);
+        delayed.add(call);
+        asyncReleases.afterOutstanding(call, () -> sendDelayed(call));
+    }
+
+    private void sendDelayed(AcquireCall call) {
+        if (delayed.remove(call)) {
+            sender.submit(call);
+        }
     }
 
     /**
@@ -111,6 +157,7 @@ final class SessionAcquires {
         if (!call.wasSent()) {
             sender.withdraw(call);
             delayed.remove(call);
+            asyncReleases.giveUp(call);
             holds.cache().giveUp(call);
         } else {
             CancelCall cancel = call.startCancel();
@@ -193,6 +240,13 @@ final class SessionAcquires {
 
     void refused(AcquireCall call, Response.Refused refused) {
         ErrorCode code = refused.code();
+        if (call.triesFirst()
+                || (CAUSED_BY_HOLDS.contains(code) && mayHaveOvertakenRelease(call))) {
+            if (restart(call)) {
+                sendAfterReleases(call);
+            }
+            return;
+        }
         if (code == ErrorCode.ALREADY_HELD) {
             holds.lapsed().blocking(call).forEach(this::release);
         }
@@ -213,6 +267,15 @@ final class SessionAcquires {
         } else {
             call.fail(() -> Errors.refusal(call.lock(), refused));
         }
+    }
+
+    /**
+     * Answers come in the order of the log. But a repeated request gets its first outcome, which
+     * may be older than a release that was confirmed since.
+     */
+    private boolean mayHaveOvertakenRelease(AcquireCall call) {
+        return session.isBehindRelease(call)
+                || (call.precedingRelease() != 0 && !call.wasSentOnce());
     }
 
     /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
@@ -247,21 +310,22 @@ final class SessionAcquires {
      * owner's previous one has to arrive first.
      */
     private void resubmit(AcquireCall call) {
+        if (restart(call)) {
+            delayed.add(call);
+            Loop.Timer unused =
+                    loop.schedule(() -> sendDelayed(call), sender.retryPauseNanos(call));
+        }
+    }
+
+    /** Ends the acquire under its present number; false if its caller needs no other. */
+    private boolean restart(AcquireCall call) {
         ended(call);
         if (call.promise().isSettled()) {
-            return;
+            return false;
         }
         call.stage(AcquireCall.Stage.REQUESTED);
         call.join(session);
-        delayed.add(call);
-        Loop.Timer unused =
-                loop.schedule(
-                        () -> {
-                            if (delayed.remove(call)) {
-                                sender.submit(call);
-                            }
-                        },
-                        sender.retryPauseNanos(call));
+        return true;
     }
 
     /** The hold ended before its caller learnt of it. */

@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 public final class SessionEvents {
     private static final Logger LOG = LoggerFactory.getLogger(SessionEvents.class);
 
-    /** Limit of events that wait for a listener that blocks. A loss is never dropped. */
+    /**
+     * Limit of events that wait for a listener that blocks. The loss of a session is never dropped.
+     */
     private static final int MAX_WAITING = 1_000;
 
     private final Callbacks callbacks;
@@ -64,6 +66,13 @@ public final class SessionEvents {
 
     void lost(LossReason reason) {
         subscriptions.forEach(each -> each.enqueue(listener -> listener.onLost(reason), true));
+    }
+
+    void lostBeforeRelease(String lockName, LossReason reason) {
+        subscriptions.forEach(
+                each ->
+                        each.enqueue(
+                                listener -> listener.onLostBeforeRelease(lockName, reason), false));
     }
 
     private final class Subscription {

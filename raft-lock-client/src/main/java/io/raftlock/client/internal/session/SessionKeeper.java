@@ -40,6 +40,7 @@ public final class SessionKeeper
     private final Owner owner;
     private final LeaderLink link;
     private final SessionEvents events;
+    private final AsyncReleases asyncReleases;
     private final ConnectionWatch connection;
     private final SessionOpener opener;
     private final SessionCloser closer;
@@ -82,6 +83,7 @@ public final class SessionKeeper
         this.owner = owner;
         loop = context.loop();
         events = new SessionEvents(context.callbacks());
+        asyncReleases = new AsyncReleases(loop, context.callbacks(), events);
         connection =
                 new ConnectionWatch(
                         loop,
@@ -125,6 +127,11 @@ public final class SessionKeeper
     /** Any thread. */
     public SessionEvents events() {
         return events;
+    }
+
+    /** Any thread. */
+    public AsyncReleases asyncReleases() {
+        return asyncReleases;
     }
 
     /** Any thread. */
@@ -173,6 +180,7 @@ public final class SessionKeeper
     }
 
     public void giveUp(DescribeCalls.DescribeCall<?> call) {
+        asyncReleases.giveUp(call);
         describeCalls.giveUp(call);
     }
 
@@ -190,7 +198,7 @@ public final class SessionKeeper
 
     private ClientSession newSession() {
 
-        ClientSession created = new ClientSession(context, link, usedNumbers, this);
+        ClientSession created = new ClientSession(context, link, usedNumbers, asyncReleases, this);
         session = created;
         owner.unserved();
         connection.interrupted();

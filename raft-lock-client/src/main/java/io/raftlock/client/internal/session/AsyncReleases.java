@@ -1,0 +1,178 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.protocol.OneLine;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/**
+ * The outstanding releases whose callers have not waited, and the calls that wait for them instead.
+ * Owned by the loop; any thread may {@link #tryStart} a release.
+ */
+public final class AsyncReleases {
+    /** Beyond it, callers wait for their releases. */
+    public static final int MAX_OUTSTANDING = 1_024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AsyncReleases.class);
+
+    private final Loop loop;
+    private final Callbacks callbacks;
+    private final SessionEvents events;
+    private final Semaphore slots = new Semaphore(MAX_OUTSTANDING);
+
+    /** The oldest first. */
+    private final Set<Release> outstanding = new LinkedHashSet<>();
+
+    private final Map<Long, List<Hold>> byOwner = new HashMap<>();
+
+    /** By their calls, the oldest first. */
+    private final Map<Object, Deferred> deferred = new LinkedHashMap<>();
+
+    private long lastSequence;
+
+    /** A step that waits for all releases up to a sequence number. */
+    private record Deferred(long sequence, Runnable step) {}
+
+    AsyncReleases(Loop loop, Callbacks callbacks, SessionEvents events) {
+        this.loop = loop;
+        this.callbacks = callbacks;
+        this.events = events;
+    }
+
+    /**
+     * Starts the release of a hold that its owner has ended. Any thread.
+     *
+     * @param send runs on the loop
+     * @return false if too many are outstanding
+     */
+    public boolean tryStart(Hold hold, Consumer<ReleaseCall> send) {
+        if (!slots.tryAcquire()) {
+            return false;
+        }
+        Release release = new Release(hold);
+        try {
+            release.call.begin(
+                    loop,
+                    () -> {
+                        add(release);
+                        send.accept(release.call);
+                    });
+        } catch (RejectedExecutionException closed) {
+            // The caller's own attempt tells it so.
+            slots.release();
+            return false;
+        }
+        return true;
+    }
+
+    private void add(Release release) {
+        Hold hold = release.call.hold();
+        release.sequence = ++lastSequence;
+        outstanding.add(release);
+        byOwner.computeIfAbsent(hold.owner(), owner -> new ArrayList<>(1)).add(hold);
+    }
+
+    public boolean isEmpty() {
+        return outstanding.isEmpty();
+    }
+
+    /** Returns the sequence number of the latest release, or 0 if none is outstanding. */
+    long latest() {
+        return isEmpty() ? 0 : lastSequence;
+    }
+
+    /** Whether a release up to that sequence number is outstanding. */
+    boolean isOutstanding(long sequence) {
+        return !isEmpty() && outstanding.iterator().next().sequence <= sequence;
+    }
+
+    /** Returns the holds of that owner that the cluster may still have. */
+    List<Hold> of(long owner) {
+        return isEmpty() ? List.of() : byOwner.getOrDefault(owner, List.of());
+    }
+
+    /**
+     * Runs a step of a call once the releases that are outstanding now have ended, in whatever way.
+     * Later releases do not delay it.
+     */
+    public void afterOutstanding(Object call, Runnable step) {
+        if (isEmpty()) {
+            step.run();
+        } else {
+            deferred.put(call, new Deferred(lastSequence, step));
+        }
+    }
+
+    /** The call no longer waits here, if it did. */
+    public void giveUp(Object call) {
+        deferred.remove(call);
+    }
+
+    private void ended(Release release) {
+        Hold hold = release.call.hold();
+        outstanding.remove(release);
+        byOwner.computeIfPresent(
+                hold.owner(),
+                (owner, holds) -> {
+                    holds.remove(hold);
+                    return holds.isEmpty() ? null : holds;
+                });
+        slots.release();
+        report(release.call);
+        runDueSteps();
+    }
+
+    private void report(ReleaseCall call) {
+        try {
+            Hold unused = call.promise().get();
+        } catch (RuntimeException failure) {
+            LOG.warn(
+                    "a release that was not awaited failed: {}",
+                    OneLine.of(String.valueOf(failure.getMessage())));
+            if (failure instanceof LockLostException lost) {
+                LossReason reason = lost.reason();
+                call.hold().reportLoss(reason, callbacks);
+                events.lostBeforeRelease(call.hold().label(), reason);
+            }
+        }
+    }
+
+    private void runDueSteps() {
+        while (!deferred.isEmpty()) {
+            Map.Entry<Object, Deferred> oldest = deferred.entrySet().iterator().next();
+            Deferred next = oldest.getValue();
+            if (isOutstanding(next.sequence)) {
+                return;
+            }
+            deferred.remove(oldest.getKey());
+            next.step.run();
+        }
+    }
+
+    private final class Release {
+        private final ReleaseCall call;
+        private long sequence;
+
+        Release(Hold hold) {
+            call = new ReleaseCall(hold, CallPromise.withCallback(() -> ended(this)), null);
+        }
+    }
+}
