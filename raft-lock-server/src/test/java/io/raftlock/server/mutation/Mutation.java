@@ -176,6 +176,14 @@ public enum Mutation {
             "if (true) {",
             "return call.readHold() == null && mayResubmit(call);",
             "return mayResubmit(call);"),
+    A_REFUSAL_THAT_OVERTAKES_A_RELEASE_IS_BELIEVED(
+            "client/internal/session/SessionAcquires",
+            "&& mayHaveOvertakenRelease(call)",
+            "&& false"),
+    A_QUERY_OVERTAKES_A_RELEASE(
+            "client/internal/calls/Queries",
+            "keeper.asyncReleases().afterOutstanding(call, () -> keeper.describe(call))",
+            "keeper.describe(call)"),
     A_SPARE_TOKEN_IS_USED_TWICE("client/internal/hold/SpareTokens", "next++", "next"),
     A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN(
             "client/internal/session/ClientSession",

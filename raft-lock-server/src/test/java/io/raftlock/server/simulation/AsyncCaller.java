@@ -140,6 +140,8 @@ final class AsyncCaller {
                     call.counterpart(),
                     other -> program.afterPause(() -> release(held, () -> use(other))),
                     () -> use(held));
+        } else if (call.asyncRelease) {
+            releaseWithoutWaiting(held);
         } else if (chance.percent(20)) {
             // The owner's next acquire may overtake this release.
             program.callerStarted();
@@ -169,6 +171,17 @@ final class AsyncCaller {
                     held.belief.ended(failure);
                     then.run();
                 });
+    }
+
+    private void releaseWithoutWaiting(Held held) {
+        held.belief.end();
+        try {
+            held.grant.release();
+            program.releases.add(held.belief);
+        } catch (RuntimeException failure) {
+            held.belief.ended(failure);
+        }
+        program.later(chance.percent(50) ? Duration.ZERO : program.pause(), this::begin);
     }
 
     private void detach(Held held) {

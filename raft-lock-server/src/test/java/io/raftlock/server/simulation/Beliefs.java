@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -205,6 +206,13 @@ final class Beliefs {
         /** Whether the present cluster has the hold. */
         boolean isInLog() {
             return claim != null && world.history.holds(claim.session(), claim.number());
+        }
+
+        /** Whether the cluster has a hold that nothing but its client's release is about to end. */
+        boolean awaitsRelease() {
+            return isInLog()
+                    && !claim.lock().terms().isCached()
+                    && call.program.client.sessionId().equals(Optional.of(claim.session()));
         }
 
         private ModelRecalls recalls() {

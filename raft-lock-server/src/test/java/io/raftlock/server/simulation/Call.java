@@ -8,6 +8,8 @@ import io.raftlock.client.DistributedLock;
 import io.raftlock.client.DistributedReadWriteLock;
 import io.raftlock.client.DistributedSemaphore;
 import io.raftlock.client.LockLostException;
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RefusalCode;
 import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.protocol.LockName;
 
@@ -31,11 +33,15 @@ final class Call {
     final boolean isExclusive;
     final long beganAtStep;
 
+    /** See {@link Releases#count}. */
+    final long earlierReleases;
+
     /** Null for a semaphore. */
     final DistributedLock lock;
 
     AcquireOptions options = AcquireOptions.defaults();
     String metadata;
+    boolean asyncRelease;
 
     /** How long it waits, or null if without limit. */
     Duration longest;
@@ -56,7 +62,9 @@ final class Call {
         chance = world.chance;
         beganAtStep = world.timeline.steps();
         beganNanos = world.timeline.nowNanos();
+        earlierReleases = program.releases.count();
         refusesInOutage = program.refusesInOutage;
+        asyncRelease = program.asyncRelease;
         isExclusive = kind != Feature.READ_LOCK && kind != Feature.SEMAPHORE;
         lock = lockOf(name.value());
         names = lock == null ? List.of(name) : lock.names().stream().map(LockName::new).toList();
@@ -149,6 +157,10 @@ final class Call {
         if (chance.percent(10)) {
             options = options.onProgress(position -> world.count(Feature.PROGRESS_REPORTED));
         }
+        if (chance.percent(15)) {
+            asyncRelease = !asyncRelease;
+            options = options.asyncRelease(asyncRelease);
+        }
         return this;
     }
 
@@ -197,12 +209,19 @@ final class Call {
 
     void timedOut() {
         checkOnTime();
+        if (longest.isZero()) {
+            program.releases.checkTaken(this);
+        }
         world.count(Feature.TIMEOUT);
     }
 
     /** Checks that the API documents this failure of this call. */
     void failed(Throwable failure) {
         checkOnTime();
+        if (failure instanceof LockRefusedException refused
+                && refused.code() == RefusalCode.DEADLOCK) {
+            program.releases.checkDeadlock(this);
+        }
         if (failure instanceof ClusterUnavailableException) {
             boolean isOneTry = longest != null && longest.isZero();
             require(

@@ -27,6 +27,7 @@ enum Feature {
     FAILED_AS_UNAVAILABLE,
     LOCAL_HOLD,
     LIFETIME,
+    ASYNC_RELEASE,
 
     // Calls
     THREAD_HOLD,

@@ -8,6 +8,7 @@ import static io.raftlock.server.simulation.Fault.Kind.LAG;
 import static io.raftlock.server.simulation.Fault.Kind.LOSSY;
 import static io.raftlock.server.simulation.Fault.Kind.PAUSE;
 import static io.raftlock.server.simulation.Fault.Kind.REFOUND;
+import static io.raftlock.server.simulation.Fault.Kind.REFUSE;
 import static io.raftlock.server.simulation.Fault.Kind.RESET;
 import static io.raftlock.server.simulation.Fault.Kind.SNAPSHOT;
 import static io.raftlock.server.simulation.Fault.Kind.STALL;
@@ -60,6 +61,12 @@ enum Narrowed {
 
     /** Leaders do not learn for as long as a session lives that others lead. */
     DEPOSED_UNAWARES(Workload.MUTEXES, 6, fault(ELECT, 4_000, 0), fault(ISOLATE, 1_000, 8_000)),
+
+    /** A release is refused for overload, and later requests are not. */
+    OVERLOAD(
+            Workload.THREADS,
+            3,
+            Collections.nCopies(6, fault(REFUSE, 300, 150)).toArray(Fault[]::new)),
 
     PAUSES(Workload.MUTEXES, 3, fault(PAUSE, 2_000, 2_000)),
 
@@ -162,6 +169,8 @@ enum Narrowed {
                     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE,
                     A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED ->
                     CACHED_LOCKS;
+            case A_REFUSAL_THAT_OVERTAKES_A_RELEASE_IS_BELIEVED, A_QUERY_OVERTAKES_A_RELEASE ->
+                    OVERLOAD;
             case AN_UPGRADE_SURVIVES_ITS_READ_HOLD -> THREADS;
             case A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE -> CACHED_AND_CUT_OFF;
             case A_LEASE_IS_COUNTED_FROM_THE_ANSWER -> LOSSES;

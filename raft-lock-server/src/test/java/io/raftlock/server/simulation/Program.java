@@ -31,6 +31,8 @@ final class Program {
     final RaftLockClient client;
     final Duration requestTimeout;
     final boolean refusesInOutage;
+    final boolean asyncRelease;
+    final Releases releases;
     private final Chance chance;
 
     /** Whether it says so little that its session lives by keep-alives. */
@@ -52,6 +54,8 @@ final class Program {
         process = new ClientProcess(world, network);
         requestTimeout = chance.duration(200, 3_000);
         refusesInOutage = chance.percent(10);
+        asyncRelease = chance.percent(25);
+        releases = new Releases(world);
         isQuiet = world.isQuiet && chance.percent(60);
         RaftLockClient.Builder builder =
                 RaftLockClient.builder()
@@ -62,6 +66,7 @@ final class Program {
                         .requestTimeout(requestTimeout)
                         .whenUnavailable(
                                 refusesInOutage ? UnavailablePolicy.REFUSE : UnavailablePolicy.WAIT)
+                        .asyncRelease(asyncRelease)
                         .callbackExecutor(task -> later(Duration.ZERO, task));
         credentials.ifPresent(builder::credentials);
         client = process.build(builder);

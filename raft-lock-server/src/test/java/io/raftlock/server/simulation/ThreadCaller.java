@@ -37,7 +37,10 @@ final class ThreadCaller implements Runnable {
             if (held != null) {
                 work(held, mayNest && held.token != Beliefs.NO_TOKEN);
             }
-            program.sleep(program.pause());
+            // The next acquire may share an entry with a release that was not awaited.
+            if (held == null || !call.asyncRelease || chance.percent(50)) {
+                program.sleep(program.pause());
+            }
         }
     }
 
@@ -99,6 +102,9 @@ final class ThreadCaller implements Runnable {
         Belief second =
                 isStillHeld(held) && mayNest && chance.percent(70) ? lockSecond(held) : null;
         unlock(held);
+        if (call.asyncRelease && held.token != Beliefs.NO_TOKEN && chance.percent(10)) {
+            validate(held);
+        }
         if (second != null) {
             work(second, false);
         } else if (call.isCached() && chance.percent(10)) {
@@ -128,11 +134,13 @@ final class ThreadCaller implements Runnable {
     }
 
     private void validate(Belief held) {
+        long earlierReleases = program.releases.count();
         try {
             TokenStatus status =
                     program.client.validate(
                             held.call.names.get(0).value(), new FencingToken(held.token));
             require(status != TokenStatus.STALE || !held.isInLog(), "%s is called stale", held);
+            program.releases.checkQuery(earlierReleases);
             world.count(Feature.VALIDATION);
         } catch (RuntimeException failure) {
             program.expectOfCommand(failure);
@@ -145,7 +153,11 @@ final class ThreadCaller implements Runnable {
         try {
             held.call.lock.unlock();
             require(wasHeld, "the thread is not told that it has lost %s", held);
-            held.ended(null);
+            if (held.call.asyncRelease) {
+                program.releases.add(held);
+            } else {
+                held.ended(null);
+            }
         } catch (RuntimeException failure) {
             held.ended(failure);
         }
