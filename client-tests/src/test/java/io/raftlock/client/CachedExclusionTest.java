@@ -3,7 +3,7 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,10 +21,13 @@ class CachedExclusionTest extends ThreadedClient {
     private final List<Long> tokens = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(longs = {20_000, 60_000_000_000L})
-    void usesNeverOverlapAndTheirTokensRise(long cacheNanos) throws Exception {
+    @CsvSource({"20000, 0", "60000000000, 0", "20000, 4", "60000000000, 4"})
+    void usesNeverOverlapAndTheirTokensRise(long cacheNanos, int turns) throws Exception {
         onLoop(() -> cluster.spareTokens = 7);
-        AcquireOptions options = AcquireOptions.defaults().cacheFor(Duration.ofNanos(cacheNanos));
+        AcquireOptions options =
+                AcquireOptions.defaults()
+                        .cacheFor(Duration.ofNanos(cacheNanos))
+                        .localHandOff(turns, Duration.ofMillis(1));
         List<FutureTask<Void>> threads = new ArrayList<>();
         for (int seed = 0; seed < THREADS; seed++) {
             Random random = new Random(seed);

@@ -145,6 +145,18 @@ class ClientPageTest extends ThreadedClient {
     }
 
     @Test
+    void aLockForLocalHandOffStaysAfterItsRelease() {
+        AcquireOptions hot =
+                AcquireOptions.defaults()
+                        .cacheFor(Duration.ofSeconds(1))
+                        .localHandOff(16, Duration.ofMillis(50));
+        try (LockGrant grant = client.lock("stock/7").acquire(hot)) {
+            store(grant.token());
+        }
+        assertThat(isHeld("stock/7")).isTrue();
+    }
+
+    @Test
     void aDetachedHoldIsTakenUpByItsText() {
         String text = lock.acquire().detach(Duration.ofHours(8)).toText();
         Optional<LockGrant> taken = client.takeUp(DetachedHold.parse(text));

@@ -102,7 +102,7 @@ class NullArgumentTest extends SimulatedClient {
                 .cause()
                 .isInstanceOf(NullPointerException.class)
                 .message()
-                .matches("[a-z]+");
+                .matches("[a-z][A-Za-z]*");
         assertThat(cluster.connects).isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
 import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.client.internal.base.OptionValues;
 
 import org.jspecify.annotations.Nullable;
@@ -187,6 +188,27 @@ public final class AcquireOptions {
         return with(next -> next.asyncRelease = enabled);
     }
 
+    /**
+     * Lets callers in this client queue locally for a {@linkplain #cacheFor cached} lock, and pass
+     * it on without a message, each with a greater token. This is for a lock that many threads of a
+     * few processes want. It gives up strict first-come-first-served order: once another client
+     * waits, the lock is passed on at most {@code maxTurns} more times, and not after {@code
+     * maxTime}. Then it goes to the head of the cluster's queue. Default: the limits of the client
+     * ({@link RaftLockClient.Builder#localHandOff}).
+     *
+     * <p>Needs {@link #cacheFor}. Has no effect where that has none, with {@link #onProgress}, or
+     * for a thread that holds another lock: such acquires wait in the cluster's queue.
+     *
+     * @param maxTurns zero to turn local hand-off off
+     * @param maxTime counted from when this client learns that another one waits. It does not end
+     *     the hold that is under way
+     * @throws IllegalArgumentException if a limit is negative, or only the time is zero
+     */
+    public AcquireOptions localHandOff(int maxTurns, Duration maxTime) {
+        HandOffLimit limit = new HandOffLimit(maxTurns, maxTime);
+        return with(next -> next.handOff = limit);
+    }
+
     @Override
     public String toString() {
         List<String> set = new ArrayList<>();
@@ -201,6 +223,9 @@ public final class AcquireOptions {
         }
         if (values.asyncRelease != null) {
             set.add("asyncRelease " + values.asyncRelease);
+        }
+        if (values.handOff != null) {
+            set.add("localHandOff " + values.handOff);
         }
         if (policy != null) {
             set.add("whenUnavailable " + policy);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftlock.client.internal.ClientCore;
 import io.raftlock.client.internal.base.Durations;
+import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientMetrics;
@@ -344,6 +345,7 @@ public final class RaftLockClient implements AutoCloseable {
         private Duration requestTimeout = Duration.ofSeconds(5);
         private Duration cacheFor = Duration.ZERO;
         private boolean asyncRelease;
+        private HandOffLimit handOff = HandOffLimit.NONE;
         private String clientName = "";
         private @Nullable Executor callbackExecutor;
         private UnavailablePolicy whenUnavailable = UnavailablePolicy.WAIT;
@@ -450,6 +452,18 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
+         * Lets callers in this client pass cached locks to each other, within these limits while
+         * another client waits; see {@link AcquireOptions#localHandOff}. Needs {@link #cacheFor}.
+         * Default: off.
+         *
+         * @throws IllegalArgumentException if a limit is negative, or only the time is zero
+         */
+        public Builder localHandOff(int maxTurns, Duration maxTime) {
+            handOff = new HandOffLimit(maxTurns, maxTime);
+            return this;
+        }
+
+        /**
          * Sets a name for this client. It appears in the nodes' logs and in {@link
          * LockInfo#clientName}. Default: none.
          *
@@ -544,16 +558,17 @@ public final class RaftLockClient implements AutoCloseable {
          * Builds the client. Does not wait for the cluster: the first call that needs it does.
          *
          * @throws IllegalStateException if there are no endpoints
-         * @throws IllegalArgumentException if a file of {@link #tls} cannot be used
+         * @throws IllegalArgumentException if a file of {@link #tls} cannot be used, or {@link
+         *     #localHandOff} is set without {@link #cacheFor}
          */
         public RaftLockClient build() {
-            requireEndpoints();
+            requireComplete();
             return build(Platform.real(tls == null ? null : tls.open()));
         }
 
         /** Builds a client on that platform, which tests simulate. */
         RaftLockClient build(Platform platform) {
-            requireEndpoints();
+            requireComplete();
             Login login =
                     credentials == null
                             ? null
@@ -564,6 +579,7 @@ public final class RaftLockClient implements AutoCloseable {
                             sessionTtl,
                             requestTimeout,
                             cacheFor,
+                            handOff,
                             longWaitThreshold,
                             whenUnavailable,
                             asyncRelease,
@@ -574,7 +590,8 @@ public final class RaftLockClient implements AutoCloseable {
             return new RaftLockClient(ClientCore.create(settings, platform));
         }
 
-        private void requireEndpoints() {
+        private void requireComplete() {
+            handOff.requireCaching(cacheFor);
             if (endpoints.isEmpty()) {
                 throw new IllegalStateException(
                         "a client needs the address of at least one node; call"

@@ -5,10 +5,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of an acquire that have no place in {@link AcquireTerms}, which is released and gains
  * no components. A constant here is all that the wire, the log and snapshots need to carry one to
- * the state machine. Its value is a number, and 0 means that it is not set. There is none yet.
+ * the state machine. Its value is a number, and 0 means that it is not set.
  */
 public enum ExtraTerm {
-    ;
+    /**
+     * 1 for a cached acquire on behalf of callers that wait in their client. It gets spare tokens
+     * although others wait, and a recall with them.
+     */
+    HAND_OFF(128, 6);
 
     private final int field;
     private final int format;
@@ -17,7 +21,6 @@ public enum ExtraTerm {
      * @param field from 128 on, so that a node that does not know it refuses the acquire; above
      *     that of the constant before
      */
-    @SuppressWarnings("UnusedMethod") // Until there is a constant.
     ExtraTerm(int field, int format) {
         this.field = field;
         this.format = format;

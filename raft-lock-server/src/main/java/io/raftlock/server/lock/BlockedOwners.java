@@ -100,7 +100,7 @@ final class BlockedOwners {
 
     /** Returns the wait of the owner that has the hold, or uses it if it is cached; or null. */
     @Nullable Claim waitOfHolder(Grant hold) {
-        return hold.isCached() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
+        return hold.hasUnknownUser() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
     }
 
     /** Returns what the owner waits for, or null if it may be doing something. */

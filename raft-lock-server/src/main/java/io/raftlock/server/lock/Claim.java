@@ -1,5 +1,6 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -53,7 +54,12 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
 
     /** Whether this claim's owner has the hold, or uses it if it is cached. */
     boolean isOfHolder(Grant hold) {
-        return hold.isCached() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
+        return hold.hasUnknownUser() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
+    }
+
+    /** Whether it stands for callers that wait in their client, and pass the lock on there. */
+    boolean isProxy() {
+        return extras.get(ExtraTerm.HAND_OFF) != 0;
     }
 
     int permits() {

@@ -45,6 +45,11 @@ public record Grant(
         return !spare.isEmpty() && !hasDeadline();
     }
 
+    /** Whether the owner that the cluster knows need not be the one that uses the lock. */
+    boolean hasUnknownUser() {
+        return isCached() || claim.isProxy();
+    }
+
     /** Returns the highest token that the holder can have. */
     public long lastToken() {
         return spare.isEmpty() ? token : spare.first() + spare.count() - 1;

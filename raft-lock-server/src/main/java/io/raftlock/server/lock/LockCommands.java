@@ -96,7 +96,7 @@ final class LockCommands {
 
     private Outcome acquire(
             LogPosition at, Session session, Request.Acquire acquire, ExtraTerms extras) {
-        if (!RequestBounds.hold(acquire.lock())) {
+        if (!RequestBounds.hold(acquire.lock()) || !RequestBounds.extras(acquire.lock(), extras)) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());

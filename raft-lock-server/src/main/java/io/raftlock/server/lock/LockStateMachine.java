@@ -119,7 +119,8 @@ public final class LockStateMachine {
             passing.afterCommand(at);
         }
         long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
-        recalls.entryEnded(new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()));
+        recalls.entryEnded(
+                new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()), notices);
         return effect;
     }
 
@@ -247,6 +248,19 @@ public final class LockStateMachine {
         return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null
                 ? hold.spare()
                 : SpareTokens.NONE;
+    }
+
+    /**
+     * Returns the spare tokens for the push that grants a hold. A proxy gets them despite an
+     * ordinary recall, which is pushed with them.
+     */
+    public SpareTokens spareTokensToPush(Grant hold) {
+        Claim claim = hold.claim();
+        return claim.isProxy()
+                        && hold.isCached()
+                        && sessions.get(claim.session()).recalls().forced(claim.number()) == null
+                ? hold.spare()
+                : spareTokens(hold);
     }
 
     /** Returns the cached holds that the acquire would meet if it were applied now. */

@@ -37,19 +37,27 @@ final class Recalls {
 
     /**
      * Hands out the rest of the entry's positions. Only holds that still stand get them: they are
-     * above every token of this entry.
+     * above every token of this entry. If others wait, only a proxy gets them, with a recall.
      */
-    void entryEnded(SpareTokens spare) {
+    void entryEnded(SpareTokens spare, List<Notice> notices) {
+        List<Notice> recalled = new ArrayList<>(0);
         for (Claim claim : wantTokens) {
             Lock lock = locks.find(claim.name());
-            Grant hold = lock == null || lock.waiterCount() > 0 ? null : lock.grantOf(claim);
+            boolean isAwaited = lock != null && lock.waiterCount() > 0;
+            Grant hold =
+                    lock == null || (isAwaited && !claim.isProxy()) ? null : lock.grantOf(claim);
             if (hold != null
                     && !spare.isEmpty()
                     && !hold.hasDeadline()
                     && recallOf(claim) == null) {
                 locks.replace(hold, hold.with(spare));
+                if (isAwaited) {
+                    recalled.add(recall(hold, 0, ""));
+                }
             }
         }
+        // Ahead of the grants, so that clients count their hand-offs from the first one on.
+        notices.addAll(0, recalled);
         wantTokens.clear();
     }
 

@@ -1,5 +1,7 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -19,6 +21,12 @@ final class RequestBounds {
             return maxHoldMillis == 0 && isUsual(lock) && lock.mode().equals(LockMode.MUTEX);
         }
         return isDuration(maxHoldMillis) && (isUsual(lock) || hasValidTerms(lock));
+    }
+
+    /** Whether the extra terms suit the lock. */
+    static boolean extras(LockRequest lock, ExtraTerms extras) {
+        long handOff = extras.get(ExtraTerm.HAND_OFF);
+        return handOff == 0 || (handOff == 1 && lock.terms().isCached());
     }
 
     private static boolean isUsual(LockRequest lock) {

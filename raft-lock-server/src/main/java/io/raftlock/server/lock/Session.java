@@ -45,6 +45,9 @@ final class Session {
     private final TreeSet<Claim> waits = new TreeSet<>(BY_NUMBER);
     private final HoldsByOwner holdsByOwner = new HoldsByOwner(holds);
 
+    /** How many of the holds and waits are proxies. */
+    private int proxies;
+
     Session(
             SessionId id,
             LogPosition at,
@@ -148,6 +151,7 @@ final class Session {
     void addHold(Claim claim) {
         Invariant.check(holds.add(claim), "a request claims once");
         holdsByOwner.added(claim);
+        proxies += claim.isProxy() ? 1 : 0;
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         if (!waits.isEmpty()) {
             updateBlocked(claim);
@@ -160,6 +164,7 @@ final class Session {
         holdsByOwner.removed(claim);
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
+        proxies -= claim.isProxy() ? 1 : 0;
         if (!waits.isEmpty()) {
             updateBlocked(claim);
         }
@@ -169,6 +174,7 @@ final class Session {
         Invariant.check(waits.add(claim), "a request claims once");
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         usage.add(Quota.Resource.WAITERS, claim.lockCount());
+        proxies += claim.isProxy() ? 1 : 0;
         blocked.add(claim);
         updateBlocked(claim);
     }
@@ -177,6 +183,7 @@ final class Session {
         Invariant.check(waits.remove(claim), "a wait is known to its session");
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         usage.add(Quota.Resource.WAITERS, -claim.lockCount());
+        proxies -= claim.isProxy() ? 1 : 0;
         blocked.remove(claim);
         updateBlocked(claim);
     }
@@ -217,6 +224,15 @@ final class Session {
     Stream<Claim> claimsFrom(long number) {
         Claim first = key(number);
         return Stream.concat(holds.tailSet(first).stream(), waits.tailSet(first).stream());
+    }
+
+    /**
+     * Returns the request number after which waits may keep this hold from ending: its own, since a
+     * caller that has it can only make later requests. But a caller can also wait behind a proxy of
+     * any age, and so for whatever that waits for.
+     */
+    long blockedAfter(Claim hold) {
+        return proxies > 0 ? 0 : hold.number();
     }
 
     /** Returns a view of the waits with a number above the first, up to the last. */

@@ -153,7 +153,8 @@ final class SetPassing {
                         claim.isOfHolder(hold)
                                 || (!isExact
                                         && hold.claim().session().equals(claim.session())
-                                        && hold.claim().number() < claim.number());
+                                        && sessions.get(claim.session()).blockedAfter(hold.claim())
+                                                < claim.number());
         return new WaitWalk(sessions, locks, search, isExact)
                 .finds(set, wait -> false, isKeptByClaim);
     }

@@ -88,9 +88,11 @@ final class WaitWalk {
         }
         Claim claim = hold.claim();
         long known = foundAfter.getOrDefault(claim.session(), Long.MAX_VALUE);
-        if (!isExact && claim.number() < known) {
-            foundAfter.put(claim.session(), claim.number());
-            open.add(sessions.get(claim.session()).waitsBetween(claim.number(), known).iterator());
+        Session session = sessions.get(claim.session());
+        long after = session.blockedAfter(claim);
+        if (!isExact && after < known) {
+            foundAfter.put(claim.session(), after);
+            open.add(session.waitsBetween(after, known).iterator());
         }
     }
 }

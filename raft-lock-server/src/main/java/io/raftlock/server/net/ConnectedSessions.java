@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The sessions that are connected to this node, while it leads. For use by any thread. */
 final class ConnectedSessions implements LastHeard {
@@ -86,12 +87,16 @@ final class ConnectedSessions implements LastHeard {
         }
     }
 
-    /** Sends a recall at once, if the session has a connection that understands it. */
-    void recall(SessionId session, Response.Recall recall) {
+    /**
+     * Adds a recall, if the session has a connection that understands it.
+     *
+     * @param flush sends it, at once or with other frames
+     */
+    void recall(SessionId session, Response.Recall recall, Consumer<ClientConnection> flush) {
         ClientConnection connection = connectionOf(session);
         if (connection != null && !OlderVersions.isFirst(connection)) {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
-            connection.flushNow();
+            flush.accept(connection);
         }
     }
 }

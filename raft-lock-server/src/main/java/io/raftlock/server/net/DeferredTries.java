@@ -67,7 +67,8 @@ final class DeferredTries {
         for (Grant hold : deferred.cached) {
             sessions.recall(
                     hold.claim().session(),
-                    new Response.Recall(hold.claim().number(), hold.token(), 0, ""));
+                    new Response.Recall(hold.claim().number(), hold.token(), 0, ""),
+                    ClientConnection::flushNow);
         }
         from.schedule(() -> resume(deferred), MAX_WAIT_MILLIS);
     }

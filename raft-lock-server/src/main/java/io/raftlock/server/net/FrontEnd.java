@@ -97,7 +97,10 @@ public final class FrontEnd {
 
     /** Tells the client that a hold of its session is wanted back. */
     private void holdRecalled(Notice.HoldRecalled recalled) {
-        sessions.recall(recalled.session(), answers.recall(recalled.recall(), recalled.reason()));
+        sessions.recall(
+                recalled.session(),
+                answers.recall(recalled.recall(), recalled.reason()),
+                flushes::add);
     }
 
     /**

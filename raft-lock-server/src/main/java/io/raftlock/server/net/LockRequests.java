@@ -7,7 +7,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
@@ -190,7 +189,8 @@ final class LockRequests {
                     spareTokens(
                             state ->
                                     state.oldestHold(command.used().get(0))
-                                            .filter(hold -> hold.token() == granted.token()));
+                                            .filter(hold -> hold.token() == granted.token())
+                                            .map(state::spareTokens));
             answers.add(
                     to,
                     callId,
@@ -226,7 +226,7 @@ final class LockRequests {
                                                 && state.claimState(
                                                                 granted.session(), granted.number())
                                                         instanceof ClaimState.Holding holding
-                                        ? Optional.of(holding.hold())
+                                        ? Optional.of(state.spareTokensToPush(holding.hold()))
                                         : Optional.empty());
         return answers.granted(granted.number(), granted.token(), granted.deadlineMillis(), spare);
     }
@@ -238,11 +238,8 @@ final class LockRequests {
     }
 
     /** Outcomes do not have them, as they are handed out when the entry ends. */
-    private SpareTokens spareTokens(Function<LockStateMachine, Optional<Grant>> hold) {
-        SpareTokens spare =
-                log.read(
-                        state ->
-                                hold.apply(state).map(state::spareTokens).orElse(SpareTokens.NONE));
+    private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> tokens) {
+        SpareTokens spare = log.read(tokens).orElse(SpareTokens.NONE);
         if (!spare.isEmpty()) {
             isAnyCached = true;
         }

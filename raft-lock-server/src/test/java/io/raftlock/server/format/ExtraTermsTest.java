@@ -40,7 +40,7 @@ class ExtraTermsTest {
         SourceChange term =
                 new SourceChange(
                         "../../../../../../../raft-lock-client/src/main/java/io/raftlock/protocol/ExtraTerm",
-                        List.of("enum ExtraTerm {", "enum ExtraTerm { SAMPLE(255, 6),"));
+                        List.of("HAND_OFF(128, 6)", "HAND_OFF(128, 6), SAMPLE(255, 6)"));
         List<String> bytes =
                 new CountingLoader(term.compiled(Path.of("src", "main", "java")))
                         .findings(ExtraTermsTest.class, "carry", "SAMPLE");

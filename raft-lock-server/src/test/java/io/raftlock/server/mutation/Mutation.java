@@ -142,7 +142,7 @@ public enum Mutation {
             "lock/Recalls", "null : lock.grantOf(claim)", "null : lock.oldestGrant()"),
     SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
             "lock/LockStateMachine", " + outcomes.size();", " + 1;"),
-    A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " || lock.waiterCount() > 0", ""),
+    A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " && !claim.isProxy()", " && false"),
     A_SET_RECALLS_ONE_OF_ITS_LOCKS("lock/Recalls", "wanted.names()", "List.of(wanted.name())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
@@ -193,9 +193,8 @@ public enum Mutation {
     /** A recall is forgotten if it finds the lock in use. */
     A_CACHED_LOCK_IS_TAKEN_AFTER_ITS_RECALL(
             "client/internal/session/SessionHolds",
-            "Hold hold = uncached(recall.number());",
-            "if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"
-                    + " Hold hold = uncached(recall.number());"),
+            "long sinceNanos) {",
+            "long sinceNanos) { if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"),
 
     /** Several classes keep a take within the lease, and all have to fail. */
     A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE(
@@ -213,7 +212,9 @@ public enum Mutation {
                     {
                     """),
             new SourceChange(
-                    "client/internal/session/LockCache", "session.suspectInNanos(now) > 0", "true"),
+                    "client/internal/session/LockCache",
+                    "session.suspectInNanos(now) == 0",
+                    "false"),
             new SourceChange(
                     "client/internal/hold/Hold",
                     "return lender.isLeaseLive(now) ?",

@@ -32,6 +32,9 @@ public final class OptionValues implements Cloneable {
     /** Null for that of the client. */
     public @Nullable Duration cacheFor;
 
+    /** Null for that of the client. */
+    public @Nullable HandOffLimit handOff;
+
     /** Whether nobody expects the wait to end: it is neither timed nor warned of. */
     public boolean isPatient;
 

@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.bridge;
 
 import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.client.internal.link.Address;
 import io.raftlock.protocol.Login;
 
@@ -22,6 +23,7 @@ public record ClientSettings(
         Duration sessionTtl,
         Duration requestTimeout,
         Duration cacheFor,
+        HandOffLimit handOff,
         Duration longWaitThreshold,
         UnavailablePolicy whenUnavailable,
         boolean asyncRelease,

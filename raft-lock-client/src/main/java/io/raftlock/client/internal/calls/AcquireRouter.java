@@ -82,7 +82,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
         // Also for a call that is refused: the next one may be served then.
         ClientSession current = keeper.liveSession();
-        if (current.cache().serve(call)) {
+        if ((outage.letsWait(call) && current.cache().queueLocally(call))
+                || current.cache().serve(call)) {
             return;
         }
         if (outage.isLocal(call)) {

@@ -62,6 +62,11 @@ final class Outage {
         hasRefused = false;
     }
 
+    /** Whether the call may wait for the cluster. */
+    boolean letsWait(AcquireCall call) {
+        return !isKnown || call.spec().whenUnavailable() == UnavailablePolicy.WAIT;
+    }
+
     /** Whether the call must not wait for the cluster any longer, but needs no answer from it. */
     boolean isLocal(AcquireCall call) {
         boolean isLocal = isKnown && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;

@@ -3,15 +3,19 @@ package io.raftlock.client.internal.hold;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DetachedHold;
 import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.base.OptionValues;
 import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
@@ -21,6 +25,7 @@ import java.util.Objects;
  * @param whenUnavailable the policy of the options, or else of the client
  * @param cacheNanos how long the lock stays with the client after its release, or 0
  * @param asyncRelease whether the owner does not wait for its release
+ * @param handOff none unless the caller may wait in a local queue
  * @param detached the hold to take up, or null
  * @param inUse numbers of the acquires whose cached locks the owner is using
  * @param readHold that the owner upgrades, or null
@@ -31,6 +36,7 @@ public record AcquireSpec(
         UnavailablePolicy whenUnavailable,
         long cacheNanos,
         boolean asyncRelease,
+        HandOffLimit handOff,
         @Nullable DetachedHold detached,
         List<Long> inUse,
         @Nullable Hold readHold) {
@@ -55,10 +61,16 @@ public record AcquireSpec(
             throw new IllegalArgumentException(
                     "minHold needs the cluster, so UnavailablePolicy.LOCAL excludes it");
         }
-        long cacheNanos =
-                values.isCacheable() && lock.isSingleMutex()
-                        ? Objects.requireNonNullElse(values.cacheFor, client.cacheFor()).toNanos()
-                        : 0;
+        Duration cacheFor = Objects.requireNonNullElse(values.cacheFor, client.cacheFor());
+        if (values.handOff != null) {
+            values.handOff.requireCaching(cacheFor);
+        }
+        long cacheNanos = values.isCacheable() && lock.isSingleMutex() ? cacheFor.toNanos() : 0;
+        // Only the cluster knows a place in the queue.
+        HandOffLimit handOff =
+                cacheNanos > 0 && values.onProgress == null
+                        ? Objects.requireNonNullElse(values.handOff, client.handOff())
+                        : HandOffLimit.NONE;
         // The hold that passes a latch is not the user's, who must not hear of its loss.
         boolean asyncRelease =
                 lock.mode().kind() != LockMode.Kind.LATCH
@@ -69,6 +81,7 @@ public record AcquireSpec(
                 policy,
                 cacheNanos,
                 asyncRelease,
+                handOff,
                 null,
                 List.of(),
                 null);
@@ -82,9 +95,12 @@ public record AcquireSpec(
                 && !lock.isSet();
     }
 
-    /** Returns the acquire of a thread, with what that thread holds. */
+    /**
+     * Returns the acquire of a thread that holds other locks. It waits in the cluster, where
+     * deadlocks are detected.
+     */
     public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold read) {
-        return cachedInUse.isEmpty() && read == null
+        return cachedInUse.isEmpty() && read == null && !handOff.isEnabled()
                 ? this
                 : new AcquireSpec(
                         lock,
@@ -92,14 +108,41 @@ public record AcquireSpec(
                         whenUnavailable,
                         cacheNanos,
                         asyncRelease,
+                        HandOffLimit.NONE,
                         detached,
                         cachedInUse,
                         read);
     }
 
+    /** Returns the acquire that waits in the cluster for a local queue with this one in it. */
+    public AcquireSpec proxy(long owner) {
+        OptionValues values = new OptionValues();
+        values.extras = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
+        // The waits of the callers are timed and warned of instead.
+        values.isPatient = true;
+        return new AcquireSpec(
+                new LockRequest(lock.name(), owner, 0, lock.metadata()),
+                values,
+                UnavailablePolicy.WAIT,
+                cacheNanos,
+                asyncRelease,
+                HandOffLimit.NONE,
+                null,
+                List.of(),
+                null);
+    }
+
     public AcquireSpec takingUp(DetachedHold hold) {
         return new AcquireSpec(
-                lock, options, whenUnavailable, 0, asyncRelease, hold, inUse, readHold);
+                lock,
+                options,
+                whenUnavailable,
+                0,
+                asyncRelease,
+                HandOffLimit.NONE,
+                hold,
+                inUse,
+                readHold);
     }
 
     /**
@@ -112,6 +155,7 @@ public record AcquireSpec(
                 whenUnavailable,
                 0,
                 false,
+                HandOffLimit.NONE,
                 detached,
                 inUse,
                 readHold);

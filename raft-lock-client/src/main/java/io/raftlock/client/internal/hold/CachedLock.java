@@ -8,6 +8,7 @@ import io.raftlock.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 
 /**
  * A lock that stays with this client between its uses. The cluster sees one hold; here each use is
@@ -29,6 +30,14 @@ public final class CachedLock {
     private @Nullable Hold use;
     private boolean isEvicted;
 
+    /** Whether callers wait for it in this client. Nobody overtakes them. */
+    private boolean isAwaited;
+
+    /** When this client learned that somebody else waits, or null. */
+    private @Nullable Long recalledNanos;
+
+    private int turnsSinceRecall;
+
     /** How long the lock stays after the present use. */
     private long cacheNanos;
 
@@ -42,6 +51,9 @@ public final class CachedLock {
     public interface Owner {
         /** Asks for the next tokens. */
         void renew(CachedLock lock);
+
+        /** A use has ended, and callers of this client or of another wait for the lock. */
+        void released(CachedLock lock);
 
         /** Evicts the lock of that acquire, if it is cached. */
         void evict(long number);
@@ -83,13 +95,30 @@ public final class CachedLock {
 
     /** Begins another use; null if the call cannot have the lock from here now. */
     public @Nullable Hold take(AcquireSpec spec, long nowNanos) {
+        return beginIf(() -> isFreeFor(spec, nowNanos), spec);
+    }
+
+    /** Whether the first caller in the local queue may have the unused lock. */
+    public synchronized boolean mayHandOffTo(AcquireSpec spec, long nowNanos) {
+        return isUnusedAndSuits(spec)
+                && (recalledNanos == null
+                        || spec.handOff().allows(turnsSinceRecall, nowNanos - recalledNanos));
+    }
+
+    /** Begins the use of a caller that may have the lock; null if no token is left. Loop thread. */
+    public @Nullable Hold handOff(AcquireSpec spec) {
+        return beginIf(() -> isUnusedAndSuits(spec), spec);
+    }
+
+    private @Nullable Hold beginIf(BooleanSupplier isFree, AcquireSpec spec) {
         Hold hold;
         boolean needsTokens;
         synchronized (this) {
-            if (!isFreeFor(spec, nowNanos) || tokens.isEmpty()) {
+            if (!isFree.getAsBoolean() || tokens.isEmpty()) {
                 return null;
             }
             hold = begin(spec, tokens.take());
+            turnsSinceRecall += recalledNanos == null ? 0 : 1;
             needsTokens = tokens.startRenewal();
         }
         if (needsTokens) {
@@ -105,13 +134,41 @@ public final class CachedLock {
         return isFreeFor(spec, nowNanos) && tokens.isEmpty();
     }
 
-    /** With other metadata, the cluster would describe the holder wrongly. */
     private boolean isFreeFor(AcquireSpec spec, long nowNanos) {
+        return isUnusedAndSuits(spec) && !isWanted() && nowNanos - expiryNanos < 0;
+    }
+
+    /** With other metadata, the cluster would describe the holder wrongly. */
+    private boolean isUnusedAndSuits(AcquireSpec spec) {
         return use == null
                 && !isEvicted
-                && nowNanos - expiryNanos < 0
                 && spec.isCacheable()
                 && spec.lock().metadata().equals(granted.metadata());
+    }
+
+    private boolean isWanted() {
+        return isAwaited || recalledNanos != null;
+    }
+
+    /** Whether a caller of this client uses the lock or waits for it. */
+    public synchronized boolean isBusy() {
+        return use != null || isAwaited;
+    }
+
+    /** Sets whether callers wait for the lock in this client. Loop thread. */
+    public synchronized void setAwaited(boolean awaited) {
+        isAwaited = awaited;
+    }
+
+    /** Another client waits: from the first such call on, hand-offs are limited. Loop thread. */
+    public synchronized void recall(long sinceNanos) {
+        if (recalledNanos == null) {
+            recalledNanos = sinceNanos;
+        }
+    }
+
+    public synchronized boolean isRecalledAndUnused() {
+        return recalledNanos != null && use == null;
     }
 
     /** See {@link SpareTokens#renewed}. */
@@ -123,17 +180,22 @@ public final class CachedLock {
     public boolean keep() {
         long now = loop.nanoTime();
         boolean needsCheck;
+        boolean isWanted;
         synchronized (this) {
             if (isEvicted || cacheNanos == 0) {
                 return false;
             }
             metrics.cached(1);
             use = null;
+            isWanted = isWanted();
             expiryNanos = now + cacheNanos;
             needsCheck = checkNanos == null || expiryNanos - checkNanos < 0;
             if (needsCheck) {
                 checkNanos = expiryNanos;
             }
+        }
+        if (isWanted) {
+            post(() -> cache.released(this));
         }
         if (needsCheck) {
             post(this::checkExpiry);

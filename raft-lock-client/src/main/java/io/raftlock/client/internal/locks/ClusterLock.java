@@ -198,10 +198,13 @@ final class ClusterLock implements DistributedLock {
                 return true;
             }
             owner.requireNoOverlap(key);
+            AcquireSpec spec =
+                    AcquireSpec.of(key, owner.number(), options, calls.context().settings());
             Optional<Hold> hold =
                     attempt.acquire(
-                            AcquireSpec.of(key, owner.number(), options, calls.context().settings())
-                                    .whileHolding(
+                            owner.isIdle()
+                                    ? spec
+                                    : spec.whileHolding(
                                             owner.cachedInUse(), owner.readHoldUpgradedBy(key)));
             hold.ifPresent(acquired -> owner.acquired(key, acquired));
             return hold.isPresent();

@@ -41,6 +41,7 @@ public final class AcquireCall extends NumberedRequest {
     private @Nullable CancelCall cancel;
     private int resubmissions;
     private boolean hasWarned;
+    private long queuedLocallyNanos;
     private @Nullable Hold readHold;
     private @Nullable EarlyRecall earlyRecall;
     private long precedingRelease;
@@ -108,6 +109,16 @@ public final class AcquireCall extends NumberedRequest {
         this.timeout = timeout;
         this.roundTrip = roundTrip;
         this.openCalls = openCalls;
+    }
+
+    /** Begins the acquire that waits in the cluster for the local queue of this call. */
+    public AcquireCall proxy(long owner, CallPromise<Optional<Hold>> result) {
+        AcquireCall proxy =
+                new AcquireCall(
+                        spec.proxy(owner), WaitMode.LIMITED, result, null, roundTrip, openCalls);
+        // Each proxy has a caller that is within the limit.
+        boolean unused = openCalls.add(proxy);
+        return proxy;
     }
 
     public AcquireSpec spec() {
@@ -251,6 +262,23 @@ public final class AcquireCall extends NumberedRequest {
         }
     }
 
+    /** The lock is taken, and the acquire waits in this client. */
+    public void queuedLocally(long nowNanos) {
+        stage = Stage.QUEUED;
+        queuedLocallyNanos = nowNanos;
+        queued();
+    }
+
+    /** Whether the cluster or a local queue has found the lock taken. */
+    public boolean isQueued() {
+        return stage == Stage.QUEUED;
+    }
+
+    /** Returns when the wait in a queue began. */
+    public long queuedNanos() {
+        return wasSent() ? firstSentNanos() : queuedLocallyNanos;
+    }
+
     private void end() {
         Supplier<RuntimeException> failure = failure();
         if (failure == null && !isKnownToBeTaken()) {
@@ -322,6 +350,11 @@ public final class AcquireCall extends NumberedRequest {
         return isFirst;
     }
 
+    /** Gives up a proxy; false if it was settled before. */
+    public boolean abandon() {
+        return giveUp(ClientMetrics.Outcome.CANCELLED);
+    }
+
     /** The caller begins to wait. */
     void begin(long nowNanos) {
         begunNanos = nowNanos;
@@ -341,7 +374,7 @@ public final class AcquireCall extends NumberedRequest {
         return !hasWarned
                 && stage == Stage.QUEUED
                 && !isPatient()
-                && nowNanos - firstSentNanos() >= thresholdNanos;
+                && nowNanos - queuedNanos() >= thresholdNanos;
     }
 
     public void markWarned() {
@@ -351,6 +384,7 @@ public final class AcquireCall extends NumberedRequest {
     /** Whether the other call waits for the same lock, and was sent earlier. */
     public boolean isBehind(AcquireCall other) {
         return other.stage == Stage.QUEUED
+                && other.wasSent()
                 && other.name().equals(name())
                 && other.number() < number();
     }

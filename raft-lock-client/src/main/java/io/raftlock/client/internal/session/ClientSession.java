@@ -384,6 +384,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
         // Otherwise a delayed retry would be sent on whatever connection there is then.
         sender.detached();
+        List<AcquireCall> queuedLocally = cache().queues().end();
         cache().evictAll();
         // First, so that an upgrade fails with the loss of its read hold.
         holds.loseAll(reason);
@@ -391,6 +392,13 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         open.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
         open.forEach(request -> fail(request, reason, why, failure));
+        for (AcquireCall call : queuedLocally) {
+            if (call.isQueued()) {
+                call.fail(failure);
+            } else {
+                unsent.add(call);
+            }
+        }
 
         return new Leftovers(
                 unsent,

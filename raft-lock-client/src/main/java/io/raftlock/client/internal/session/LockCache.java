@@ -37,6 +37,7 @@ public final class LockCache implements CachedLock.Owner {
     private final ClientSession session;
     private final SessionHolds holds;
     private final RequestSender sender;
+    private final LocalQueues queues;
     private final Map<LockName, CachedLock> byName = new ConcurrentHashMap<>();
 
     /** By the numbers of their acquires, the oldest grant first. */
@@ -50,6 +51,20 @@ public final class LockCache implements CachedLock.Owner {
         this.session = session;
         this.holds = holds;
         this.sender = sender;
+        this.queues = new LocalQueues(loop, session, this);
+    }
+
+    LocalQueues queues() {
+        return queues;
+    }
+
+    @Nullable CachedLock find(LockName name) {
+        return byName.get(name);
+    }
+
+    /** Lets the call wait in this client for a hand-off; false if it is not for such a call. */
+    public boolean queueLocally(AcquireCall call) {
+        return queues.join(call);
     }
 
     /** Adds a lock that the cluster has granted, and returns the hold for the call. */
@@ -78,7 +93,11 @@ public final class LockCache implements CachedLock.Owner {
             return null;
         }
         long now = loop.nanoTime();
-        return session.suspectInNanos(now) > 0 ? lock.take(call.spec(), now) : null;
+        return isSuspect(now) ? null : lock.take(call.spec(), now);
+    }
+
+    boolean isSuspect(long now) {
+        return session.suspectInNanos(now) == 0;
     }
 
     /** Settles the call or lets it wait here; false if it has to go to the cluster. */
@@ -109,7 +128,7 @@ public final class LockCache implements CachedLock.Owner {
             waiting.add(call);
             return true;
         }
-        if (!call.mayQueue() && lock.use() != null) {
+        if (!call.mayQueue() && lock.isBusy()) {
             call.complete(Optional.empty());
             return true;
         }
@@ -125,6 +144,27 @@ public final class LockCache implements CachedLock.Owner {
         }
     }
 
+    @Override
+    public void released(CachedLock lock) {
+        queues.advance(lock.granted().name());
+    }
+
+    /**
+     * Another client waits for the lock of that acquire. It stays for a few more hand-offs if
+     * callers wait for it here, and is evicted otherwise.
+     *
+     * @return whoever of this client uses it now, or null
+     */
+    @Nullable Hold recall(long number, long sinceNanos) {
+        CachedLock lock = byNumber.get(number);
+        if (lock == null || !queues.isAwaited(lock.granted())) {
+            return holds.uncached(number);
+        }
+        lock.recall(sinceNanos);
+        queues.advance(lock.granted().name());
+        return byNumber.containsKey(number) ? lock.use() : holds.uncached(number);
+    }
+
     /** Handles the answer to a renewal. Without new tokens, the lock goes back. */
     void renewed(Hold granted, Response answer) {
         CachedLock lock = byNumber.get(granted.number());
@@ -138,6 +178,7 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     private void resume(LockName name) {
+        queues.advance(name);
         List<AcquireCall> calls =
                 waiting.stream().filter(call -> call.name().equals(name)).toList();
         calls.forEach(waiting::remove);
@@ -187,5 +228,6 @@ public final class LockCache implements CachedLock.Owner {
     /** The call no longer waits, if it did. */
     void giveUp(AcquireCall call) {
         waiting.remove(call);
+        queues.giveUp(call);
     }
 }

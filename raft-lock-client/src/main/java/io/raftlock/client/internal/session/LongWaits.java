@@ -108,7 +108,7 @@ final class LongWaits {
 
         private void warn(String why) {
             if (!call.promise().isSettled()) {
-                long waited = loop.nanoTime() - call.firstSentNanos();
+                long waited = loop.nanoTime() - call.queuedNanos();
                 LOG.warn(
                         "still waiting for the lock \"{}\" after {} s{}",
                         OneLine.of(call.name().toString()),
@@ -119,6 +119,9 @@ final class LongWaits {
 
         /** The answer names the first waiters alone. */
         private String place(LockDetails lock) {
+            if (!call.wasSent()) {
+                return ", in this client's local queue";
+            }
             return IntStream.range(0, lock.waiters().size())
                     .filter(at -> lock.waiters().get(at).session().equals(Optional.of(session)))
                     .skip(ownAhead)

@@ -183,7 +183,9 @@ final class SessionAcquires {
 
     /** Returns the calls that wait, for a lock or for the cluster. */
     List<AcquireCall> waiting() {
-        List<AcquireCall> waiting = sender.acquires();
+        // Before their proxies, which end when the last of them gives up.
+        List<AcquireCall> waiting = holds.cache().queues().waiting();
+        waiting.addAll(sender.acquires());
         waiting.addAll(queue.calls());
         waiting.addAll(delayed);
         waiting.addAll(holds.cache().waiting());
@@ -200,6 +202,7 @@ final class SessionAcquires {
             callbacks.run(() -> onProgress.accept(answer.position()));
         }
         call.queued();
+        holds.cache().queues().queued(call);
     }
 
     /**

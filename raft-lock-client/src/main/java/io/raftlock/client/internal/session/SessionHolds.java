@@ -132,7 +132,10 @@ final class SessionHolds {
      * @param sinceNanos from when the grace period counts
      */
     void recalled(Response.Recall recall, long sinceNanos) {
-        Hold hold = uncached(recall.number());
+        Hold hold =
+                recall.graceMillis() > 0
+                        ? uncached(recall.number())
+                        : cache.recall(recall.number(), sinceNanos);
         if (hold == null) {
             return;
         }

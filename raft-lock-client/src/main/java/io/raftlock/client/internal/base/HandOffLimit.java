@@ -1,0 +1,53 @@
+package io.raftlock.client.internal.base;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * How often, and for how long, a client passes a cached lock among its own callers while another
+ * client waits for it.
+ *
+ * @param maxTurns 0 if callers do not queue in the client at all
+ */
+public record HandOffLimit(int maxTurns, Duration maxTime) {
+    public static final HandOffLimit NONE = new HandOffLimit(0, Duration.ZERO);
+
+    public HandOffLimit {
+        Objects.requireNonNull(maxTime, "maxTime");
+        if (maxTurns < 0) {
+            throw new IllegalArgumentException(
+                    "maxTurns of localHandOff must not be negative, but was " + maxTurns);
+        }
+        if (maxTime.isNegative() || (maxTime.isZero() && maxTurns > 0)) {
+            throw new IllegalArgumentException(
+                    "maxTime of localHandOff must be positive, but was "
+                            + Durations.seconds(maxTime));
+        }
+    }
+
+    public boolean isEnabled() {
+        return maxTurns > 0;
+    }
+
+    /** Whether one more hand-off may follow those since another client began to wait. */
+    public boolean allows(int turns, long waitedNanos) {
+        return turns < maxTurns && waitedNanos < Durations.nanos(maxTime);
+    }
+
+    /**
+     * Checks that locks with this limit are cached.
+     *
+     * @throws IllegalArgumentException if hand-offs are enabled and the cache time is zero
+     */
+    public void requireCaching(Duration cacheFor) {
+        if (isEnabled() && cacheFor.isZero()) {
+            throw new IllegalArgumentException(
+                    "localHandOff works only for cached locks: set cacheFor as well");
+        }
+    }
+
+    @Override
+    public String toString() {
+        return maxTurns + " turns, " + Durations.seconds(maxTime);
+    }
+}

@@ -1,0 +1,248 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.RefusalCode;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.hold.CachedLock;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The callers of a session that wait in this client for cached locks, and are handed them in turn.
+ * Owned by the loop.
+ *
+ * <p>While the client does not have a lock, one acquire waits in the cluster on behalf of the whole
+ * queue. This proxy belongs to no caller, so the queue keeps its place when callers give up. If the
+ * cluster refuses it, each caller asks the cluster itself and gets its own answer.
+ */
+final class LocalQueues {
+    /** Proxies have owner numbers that threads and grants do not reach. */
+    private static final long FIRST_PROXY_OWNER = 1L << 52;
+
+    /** After a cluster that is too old has refused a proxy, callers ask it directly for a time. */
+    private static final long INCOMPATIBLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Loop loop;
+    private final ClientSession session;
+    private final LockCache cache;
+    private final Map<LockName, Queue> queues = new LinkedHashMap<>();
+    private long nextProxyOwner = FIRST_PROXY_OWNER;
+    private long pausedUntilNanos;
+
+    /** The callers that wait for one lock; there is at least one. */
+    private static final class Queue {
+        final LockName name;
+        final String metadata;
+        final Set<AcquireCall> calls = new LinkedHashSet<>();
+        @Nullable AcquireCall proxy;
+
+        /** Whether the callers are known to wait for a holder, and not just for an answer. */
+        boolean isTaken;
+
+        Queue(AcquireCall first) {
+            name = first.name();
+            metadata = first.lock().metadata();
+        }
+
+        /** Returns the first caller that still wants the lock, and drops those ahead of it. */
+        @Nullable AcquireCall head() {
+            for (Iterator<AcquireCall> each = calls.iterator(); each.hasNext(); each.remove()) {
+                AcquireCall call = each.next();
+                if (!call.promise().isSettled()) {
+                    return call;
+                }
+            }
+            return null;
+        }
+    }
+
+    LocalQueues(Loop loop, ClientSession session, LockCache cache) {
+        this.loop = loop;
+        this.session = session;
+        this.cache = cache;
+        pausedUntilNanos = loop.nanoTime();
+    }
+
+    /** Lets the call wait here; false if it has to go to the cluster itself. */
+    boolean join(AcquireCall call) {
+        if (!call.spec().handOff().isEnabled()
+                || !call.mayQueue()
+                || loop.nanoTime() - pausedUntilNanos < 0) {
+            return false;
+        }
+        Queue queue = queues.computeIfAbsent(call.name(), name -> new Queue(call));
+        if (!queue.metadata.equals(call.lock().metadata())) {
+            return false;
+        }
+        call.join(session);
+        queue.calls.add(call);
+        if (queue.isTaken) {
+            call.queuedLocally(loop.nanoTime());
+        }
+        advance(queue.name);
+        return true;
+    }
+
+    /** The call no longer waits, if it did. */
+    void giveUp(AcquireCall call) {
+        Queue queue = queues.get(call.name());
+        if (queue != null && queue.calls.remove(call)) {
+            advance(queue.name);
+        }
+    }
+
+    /** Whether callers wait to be handed this hold. */
+    boolean isAwaited(Hold granted) {
+        return isOfProxy(granted) && queues.containsKey(granted.name());
+    }
+
+    /** Only by a proxy does the cluster know that callers may wait here. */
+    private static boolean isOfProxy(Hold granted) {
+        return granted.owner() >= FIRST_PROXY_OWNER;
+    }
+
+    /** Takes the next step for a lock whose queue, use or tokens have changed. */
+    void advance(LockName name) {
+        Queue queue = queues.get(name);
+        AcquireCall head = queue == null ? null : queue.head();
+        if (queue == null || head == null) {
+            remove(name);
+        } else if (queue.proxy == null) {
+            CachedLock lock = cache.find(name);
+            if (lock == null) {
+                sendProxy(queue, head);
+            } else if (isOfProxy(lock.granted())) {
+                handOff(queue, head, lock);
+            } else {
+                cache.evict(lock.granted().number());
+            }
+        }
+    }
+
+    private void remove(LockName name) {
+        Queue queue = queues.remove(name);
+        AcquireCall proxy = queue == null ? null : queue.proxy;
+        if (proxy != null && proxy.abandon()) {
+            session.giveUp(proxy);
+        }
+        CachedLock lock = cache.find(name);
+        if (lock != null) {
+            lock.setAwaited(false);
+            if (lock.isRecalledAndUnused()) {
+                cache.evict(lock.granted().number());
+            }
+        }
+    }
+
+    private void handOff(Queue queue, AcquireCall head, CachedLock lock) {
+        // First: from now on only this loop begins a use, and each release is reported to it.
+        lock.setAwaited(true);
+        if (lock.use() != null) {
+            markTaken(queue);
+            return;
+        }
+        long now = loop.nanoTime();
+        if (cache.isSuspect(now) || !lock.mayHandOffTo(head.spec(), now)) {
+            cache.evict(lock.granted().number());
+            return;
+        }
+        Hold hold = lock.handOff(head.spec());
+        if (hold != null) {
+            deliver(queue, hold);
+        } else if (!session.isAttached()) {
+            // The tokens that were asked for cannot arrive.
+            cache.evict(lock.granted().number());
+        }
+    }
+
+    private void deliver(Queue queue, Hold hold) {
+        AcquireCall head = queue.head();
+        if (head == null) {
+            hold.forget();
+        }
+        if (head == null || !head.complete(Optional.of(hold))) {
+            session.release(ReleaseCall.unawaited(hold));
+        }
+        advance(queue.name);
+    }
+
+    private void sendProxy(Queue queue, AcquireCall head) {
+        AcquireCall proxy =
+                head.proxy(nextProxyOwner++, CallPromise.withCallback(() -> proxySettled(queue)));
+        queue.proxy = proxy;
+        session.acquire(proxy);
+    }
+
+    /** The cluster has queued an acquire, which may be a proxy. */
+    void queued(AcquireCall call) {
+        Queue queue = queues.get(call.name());
+        if (queue != null && queue.proxy == call) {
+            markTaken(queue);
+        }
+    }
+
+    private void markTaken(Queue queue) {
+        if (!queue.isTaken) {
+            queue.isTaken = true;
+            long now = loop.nanoTime();
+            List.copyOf(queue.calls).forEach(call -> call.queuedLocally(now));
+        }
+    }
+
+    private void proxySettled(Queue queue) {
+        Optional<Hold> hold = queue.proxy == null ? Optional.empty() : resultOf(queue.proxy);
+        queue.proxy = null;
+        if (hold.isPresent()) {
+            deliver(queue, hold.get());
+            return;
+        }
+        remove(queue.name);
+        for (AcquireCall call : queue.calls) {
+            if (!call.promise().isSettled()) {
+                call.stage(AcquireCall.Stage.REQUESTED);
+                session.acquire(call);
+            }
+        }
+    }
+
+    private Optional<Hold> resultOf(AcquireCall proxy) {
+        try {
+            return proxy.promise().get();
+        } catch (RuntimeException failure) {
+            if (failure instanceof LockRefusedException refused
+                    && refused.code() == RefusalCode.INCOMPATIBLE) {
+                pausedUntilNanos = loop.nanoTime() + INCOMPATIBLE_PAUSE_NANOS;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the callers that wait. */
+    List<AcquireCall> waiting() {
+        List<AcquireCall> waiting = new ArrayList<>();
+        queues.values().forEach(queue -> waiting.addAll(queue.calls));
+        return waiting;
+    }
+
+    /** The session has ended, and the proxies with it. Returns the callers that waited. */
+    List<AcquireCall> end() {
+        List<AcquireCall> waiting = waiting();
+        List.copyOf(queues.keySet()).forEach(this::remove);
+        return waiting;
+    }
+}
