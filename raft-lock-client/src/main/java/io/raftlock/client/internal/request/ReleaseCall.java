@@ -16,6 +16,7 @@ public final class ReleaseCall extends NumberedRequest {
     private final Hold hold;
     private final CallPromise<Hold> promise;
     private final @Nullable Reservation reservation;
+    private boolean isAsync;
 
     /** What is to take the place of the hold. */
     public record Reservation(long millis, long secret) {}
@@ -32,6 +33,17 @@ public final class ReleaseCall extends NumberedRequest {
     /** Returns a release for which no caller waits. */
     public static ReleaseCall unawaited(Hold hold) {
         return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
+    }
+
+    /** Returns a release whose caller goes on at once, and may acquire next. */
+    public static ReleaseCall async(Hold hold, CallPromise<Hold> promise) {
+        ReleaseCall call = new ReleaseCall(hold, promise, null);
+        call.isAsync = true;
+        return call;
+    }
+
+    public boolean isAsync() {
+        return isAsync;
     }
 
     public boolean isDetach() {

@@ -50,6 +50,11 @@ public final class RequestSender {
     /** Releases, cancels and extensions that have not been sent. */
     private final ArrayDeque<NumberedRequest> urgent = new ArrayDeque<>();
 
+    private final ReleasePacing pacing = new ReleasePacing();
+
+    /** Sends a release that no other request has taken along. */
+    private Loop.Timer linger = Loop.Timer.NONE;
+
     private long lastNumber;
     private long answeredUpTo;
 
@@ -102,6 +107,9 @@ public final class RequestSender {
     }
 
     public void submit(AcquireCall call) {
+        if (pacing.awaitsAcquire()) {
+            pacing.acquired(loop.nanoTime());
+        }
         if (urgent.isEmpty() && acquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
             sendFirst(call);
         } else {
@@ -114,6 +122,16 @@ public final class RequestSender {
     public void submitUrgent(NumberedRequest request) {
         urgent.add(request);
         sendWaiting();
+    }
+
+    /** As {@link #submitUrgent}, but the release may linger: see {@link ReleasePacing}. */
+    public void submitAsync(ReleaseCall release) {
+        urgent.add(release);
+        if (pacing.released(loop.nanoTime())) {
+            linger = loop.schedule(this::sendWaiting, ReleasePacing.LINGER_NANOS);
+        } else {
+            sendWaiting();
+        }
     }
 
     /** Answers a recall. Needs no number and no retry: the cluster repeats the recall. */
@@ -238,6 +256,8 @@ public final class RequestSender {
     }
 
     private void sendWaiting() {
+        linger.cancel();
+        linger = Loop.Timer.NONE;
         while (!urgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
             sendFirst(urgent.remove());
         }

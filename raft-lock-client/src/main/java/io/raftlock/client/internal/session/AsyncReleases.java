@@ -172,7 +172,7 @@ public final class AsyncReleases {
         private long sequence;
 
         Release(Hold hold) {
-            call = new ReleaseCall(hold, CallPromise.withCallback(() -> ended(this)), null);
+            call = ReleaseCall.async(hold, CallPromise.withCallback(() -> ended(this)));
         }
     }
 }

@@ -190,7 +190,11 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         call.hold().cancelTimer();
         acquires.holdEnded(call.hold());
         call.join(this);
-        sender.submitUrgent(call);
+        if (call.isAsync()) {
+            sender.submitAsync(call);
+        } else {
+            sender.submitUrgent(call);
+        }
     }
 
     public void extend(ExtendCall call) {
