@@ -19,6 +19,8 @@ import java.util.concurrent.FutureTask;
 class AsyncReleaseOrderTest extends SimulatedClient {
     private static final Duration DELAY = Duration.ofMillis(300);
     private static final Duration LONG = Duration.ofSeconds(8);
+    private static final AcquireOptions HANDED_OFF =
+            AcquireOptions.defaults().cacheFor(TTL).localHandOff(4, TTL);
 
     /** Why releases take effect later than the requests that follow them. */
     enum Setback {
@@ -257,6 +259,32 @@ class AsyncReleaseOrderTest extends SimulatedClient {
         loop.advance(LONG);
         assertThat(failureOf(tried)).isInstanceOf(ClusterUnavailableException.class);
         assertFree("after the cancel");
+    }
+
+    @Test
+    void aTimedTryInALocalQueueBehindItsOwnReleaseDoesNotCallTheLockTaken() {
+        releaseLate(grant(), Setback.OVERLOAD);
+        CompletableFuture<Optional<LockGrant>> tried =
+                lock.tryAcquireAsync(DELAY.dividedBy(3), HANDED_OFF.failIfUnavailable());
+        CompletableFuture<LockGrant> patient = lock.acquireAsync(HANDED_OFF);
+        assertThat(await(patient).isHeld()).isTrue();
+        assertThat(failureOf(tried)).isInstanceOf(ClusterUnavailableException.class);
+    }
+
+    @Test
+    void theReleaseOfAnotherLockDoesNotHideThatALockIsTaken() {
+        server.strangerLocks("taken");
+        releaseLate(grant(), Setback.OVERLOAD);
+        AcquireOptions options = AcquireOptions.defaults().failIfUnavailable();
+        assertThat(await(client.lock("taken").tryAcquireAsync(DELAY.dividedBy(3), options)))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLocalQueueGetsANameThatWasReleasedAsAnotherKind(Setback setback) {
+        releaseLate(grant(client.readWriteLock("k").readLock()), setback);
+        assertThat(await(lock.acquireAsync(HANDED_OFF)).isHeld()).isTrue();
     }
 
     @Test

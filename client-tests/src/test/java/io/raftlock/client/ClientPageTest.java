@@ -122,6 +122,15 @@ class ClientPageTest extends ThreadedClient {
     }
 
     @Test
+    void theClientSeesItsOwnReleaseWithoutWaitingForIt() {
+        AcquireOptions quick = AcquireOptions.defaults().asyncRelease(true);
+        try (LockGrant grant = client.lock("orders/42").acquire(quick)) {
+            store(grant.token());
+        }
+        assertThat(client.describe("orders/42")).isEmpty();
+    }
+
+    @Test
     void aJobRunsOnceInItsTime() {
         for (int machine = 0; machine < 2; machine++) {
             AcquireOptions hourly = AcquireOptions.defaults().minHold(Duration.ofMinutes(50));

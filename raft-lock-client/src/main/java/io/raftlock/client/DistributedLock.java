@@ -298,7 +298,8 @@ public interface DistributedLock extends Lock {
     /**
      * Releases one of this thread's holds. The last one frees the lock: the call waits until the
      * cluster confirms it or the session's lease is over, whichever is first. Not interruptible;
-     * the interrupt flag stays set.
+     * the interrupt flag stays set. With {@link AcquireOptions#asyncRelease} it does not wait, and
+     * throws only for a loss that the client knows of already.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if this thread held the lock and lost it, or if the lease ended

@@ -69,7 +69,9 @@ public interface LockGrant extends AutoCloseable {
 
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
-     * first. Dependents run on the client's callback executor.
+     * first. After a release that did not wait ({@link AcquireOptions#asyncRelease}), it still
+     * completes if the hold was lost before that took effect. Dependents run on the client's
+     * callback executor.
      */
     CompletionStage<LossReason> lost();
 
@@ -105,7 +107,9 @@ public interface LockGrant extends AutoCloseable {
      * Releases the lock, and waits until the cluster confirms it or the session's lease is over,
      * whichever is first. Not interruptible; the interrupt flag stays set. A second call returns at
      * once and does nothing. A lock that stays with the client ({@link AcquireOptions#cacheFor})
-     * needs no confirmation.
+     * needs no confirmation. With {@link AcquireOptions#asyncRelease} the call does not wait, and
+     * throws only for a loss that the client knows of already; {@link #releaseAsync} in its place
+     * tells the outcome.
      *
      * @throws LockLostException if the hold was lost before the release took effect
      * @throws OutcomeUnknownException if the client is closed meanwhile and the cluster is not

@@ -287,7 +287,8 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Closes the session, which releases all its locks, and ends the client's threads. Takes at
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
-     * session expires. Calls that wait, and all later ones, fail with {@link
+     * session expires. Releases that were not awaited ({@link AcquireOptions#asyncRelease}) are
+     * confirmed first. Calls that wait, and all later ones, fail with {@link
      * IllegalStateException}. Grants that are held are lost with {@link LossReason#CLIENT_CLOSED};
      * {@link #close(Duration)} waits for them. Candidates resign; their listeners and tasks have
      * one second to return before others can be elected. Call {@link Candidate#resign} first to

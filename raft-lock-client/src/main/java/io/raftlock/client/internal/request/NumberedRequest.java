@@ -42,7 +42,9 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         /** Whether the client is connected to a node that has shown that it leads. */
         boolean hasLeader();
 
-        /** Whether a release that was made before the call, and not awaited, is outstanding. */
+        /**
+         * Whether an earlier release of one of the call's locks was not awaited and is outstanding.
+         */
         boolean isBehindRelease(AcquireCall call);
     }
 

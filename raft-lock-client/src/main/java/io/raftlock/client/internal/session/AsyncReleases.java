@@ -7,12 +7,14 @@ import io.raftlock.client.internal.base.Callbacks;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.ReleaseCall;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.OneLine;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -102,6 +104,16 @@ public final class AsyncReleases {
     /** Whether a release up to that sequence number is outstanding. */
     boolean isOutstanding(long sequence) {
         return !isEmpty() && outstanding.iterator().next().sequence <= sequence;
+    }
+
+    /** Whether a release up to that sequence number is outstanding, of one of these locks. */
+    boolean isOutstanding(long sequence, List<LockName> names) {
+        return isOutstanding(sequence)
+                && outstanding.stream()
+                        .takeWhile(release -> release.sequence <= sequence)
+                        .anyMatch(
+                                release ->
+                                        !Collections.disjoint(release.call.hold().names(), names));
     }
 
     /** Returns the holds of that owner that the cluster may still have. */

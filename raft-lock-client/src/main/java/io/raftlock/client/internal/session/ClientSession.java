@@ -164,7 +164,13 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     @Override
     public boolean isBehindRelease(AcquireCall call) {
-        return asyncReleases.isOutstanding(call.precedingRelease());
+        return asyncReleases.isOutstanding(call.precedingRelease(), call.lock().names());
+    }
+
+    /** Adds a call that waits in this client, and is not sent. */
+    void joinLocally(AcquireCall call) {
+        call.join(this);
+        call.follow(asyncReleases.latest(), false);
     }
 
     boolean isAttached() {

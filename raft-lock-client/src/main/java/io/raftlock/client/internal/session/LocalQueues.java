@@ -89,7 +89,7 @@ final class LocalQueues {
         if (!queue.metadata.equals(call.lock().metadata())) {
             return false;
         }
-        call.join(session);
+        session.joinLocally(call);
         queue.calls.add(call);
         if (queue.isTaken) {
             call.queuedLocally(loop.nanoTime());

@@ -277,7 +277,7 @@ final class SessionAcquires {
      * may be older than a release that was confirmed since.
      */
     private boolean mayHaveOvertakenRelease(AcquireCall call) {
-        return session.isBehindRelease(call)
+        return asyncReleases.isOutstanding(call.precedingRelease())
                 || (call.precedingRelease() != 0 && !call.wasSentOnce());
     }
 
