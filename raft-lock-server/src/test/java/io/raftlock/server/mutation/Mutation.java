@@ -196,6 +196,11 @@ public enum Mutation {
             "long sinceNanos) {",
             "long sinceNanos) { if (cache.uses().stream().anyMatch(use -> use.number() == recall.number())) return;"),
 
+    A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT(
+            "client/internal/base/HandOffLimit", "turns < maxTurns", "turns <= maxTurns"),
+    A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE(
+            "client/internal/session/LocalQueues", "cache.isSuspect(now) ||", ""),
+
     /** Several classes keep a take within the lease, and all have to fail. */
     A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE(
             new SourceChange("client/internal/session/ClientSession", "cache().evictAll();", ""),

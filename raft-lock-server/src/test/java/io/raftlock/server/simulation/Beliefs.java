@@ -36,7 +36,8 @@ final class Beliefs {
     private final List<Belief> current = new ArrayList<>();
     private final Map<LockName, Long> highestTokens = new HashMap<>();
     private final Map<LockName, Long> exclusiveTokens = new HashMap<>();
-    private final Map<Numbered, Long> recalledAtStep = new HashMap<>();
+    private final Map<Numbered, CachedUses> cachedUses = new HashMap<>();
+    private final Map<ClientProcess, Long> lastFrameSteps = new HashMap<>();
 
     /** By when a client has to give a hold up, after what it was told. */
     private final Map<Numbered, Long> toldEndNanos = new HashMap<>();
@@ -103,6 +104,7 @@ final class Beliefs {
 
     /** A frame reaches the client's loop. */
     void told(ClientProcess client, Response response) {
+        lastFrameSteps.put(client, world.timeline.steps());
         if (response instanceof Response.Recall recall) {
             recalled(client, recall);
         } else if (response instanceof Response.KeptAlive answer) {
@@ -113,10 +115,14 @@ final class Beliefs {
 
     private void recalled(ClientProcess client, Response.Recall recall) {
         Numbered hold = new Numbered(client, recall.number());
-        recalledAtStep.putIfAbsent(hold, world.timeline.steps());
+        usesOf(hold).recalled(recall.graceMillis() > 0);
         if (recall.graceMillis() > 0) {
             endsIn(hold, TimeUnit.MILLISECONDS.toNanos(recall.graceMillis()));
         }
+    }
+
+    private CachedUses usesOf(Numbered hold) {
+        return cachedUses.computeIfAbsent(hold, any -> new CachedUses(world));
     }
 
     private void endsIn(Numbered hold, long nanos) {
@@ -154,11 +160,8 @@ final class Beliefs {
             isFromCache = token != grant.token();
             if (isFromCache) {
                 world.count(Feature.CACHED_TAKE);
-                Long recalled = recalledAtStep.get(numbered(grant.claim()));
-                require(
-                        recalled == null || recalled >= call.beganAtStep,
-                        "%s is taken after its recall",
-                        this);
+                usesOf(numbered(grant.claim()))
+                        .taken(call, this, lastFrameSteps.get(call.program.process));
             }
             return grant.claim();
         }
@@ -258,6 +261,9 @@ final class Beliefs {
         /** The holder is about to release or detach it. */
         void end() {
             current.remove(this);
+            if (claim != null && call.isCached()) {
+                usesOf(numbered(claim)).released(call.program);
+            }
         }
 
         /**

@@ -11,6 +11,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.protocol.LockName;
 
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class Call {
     final List<LockName> names;
     final boolean isExclusive;
     final long beganAtStep;
+    final long beganNanos;
 
     /** See {@link Releases#count}. */
     final long earlierReleases;
@@ -42,13 +44,14 @@ final class Call {
     AcquireOptions options = AcquireOptions.defaults();
     String metadata;
     boolean asyncRelease;
+    HandOffLimit handOff = HandOffLimit.NONE;
 
     /** How long it waits, or null if without limit. */
     Duration longest;
 
     private final World world;
     private final Chance chance;
-    private final long beganNanos;
+
     private final Set<Feature> used = EnumSet.noneOf(Feature.class);
     private boolean refusesInOutage;
     private boolean failsIfUnavailable;
@@ -154,7 +157,7 @@ final class Call {
         if (chance.percent(10)) {
             whenUnavailable(UnavailablePolicy.REFUSE);
         }
-        if (chance.percent(10)) {
+        if (chance.percent(world.handsOff() ? 2 : 10)) {
             options = options.onProgress(position -> world.count(Feature.PROGRESS_REPORTED));
         }
         if (chance.percent(15)) {
@@ -168,6 +171,11 @@ final class Call {
     void cache() {
         describe(CACHED);
         options = options.cacheFor(chance.duration(50, 5_000));
+
+        if (world.handsOff() && chance.percent(95)) {
+            handOff = new HandOffLimit((int) chance.between(1, 5), chance.duration(5, 200));
+            options = options.localHandOff(handOff.maxTurns(), handOff.maxTime());
+        }
     }
 
     boolean isCached() {

@@ -4,6 +4,7 @@ import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -241,7 +242,7 @@ final class Model {
                     TAKE_UP,
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
-                    once(at, command.request());
+                    once(at, command.request(), ((Command.Numbered) command).extras());
             case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
@@ -387,7 +388,7 @@ final class Model {
 
     // -- requests
 
-    private Outcome once(long at, Request.Numbered command) {
+    private Outcome once(long at, Request.Numbered command, ExtraTerms extras) {
         if (isEnded(command.session())) {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
@@ -398,14 +399,14 @@ final class Model {
             return new Outcome.Refused(ErrorCode.ALREADY_COMPLETED);
         }
         if (!session.answers.containsKey(command.number())) {
-            session.answers.put(command.number(), first(at, command));
+            session.answers.put(command.number(), first(at, command, extras));
         }
         return session.answers.get(command.number());
     }
 
-    private Outcome first(long at, Request.Numbered command) {
+    private Outcome first(long at, Request.Numbered command, ExtraTerms extras) {
         if (command instanceof Request.Acquire acquire) {
-            return acquire(at, acquire);
+            return acquire(at, acquire, extras);
         }
         if (command instanceof Request.CancelAcquire cancel) {
             return cancel(at, cancel);
@@ -453,8 +454,8 @@ final class Model {
         return new Outcome.Released();
     }
 
-    private Outcome acquire(long at, Request.Acquire acquire) {
-        Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
+    private Outcome acquire(long at, Request.Acquire acquire, ExtraTerms extras) {
+        Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock(), extras);
         acquire.lock().names().forEach(name -> endExpired(at, name));
         if (!quotas.allow(claim, Quota.Resource.LOCKS)) {
             return new Outcome.Refused(ErrorCode.LIMIT_REACHED);

@@ -4,6 +4,7 @@ import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
@@ -52,14 +53,20 @@ final class ModelRecalls {
     }
 
     /**
-     * Those who asked get the rest of the entry, if they have their locks and nobody wants them.
+     * Those who asked get the rest of the entry, if they have their locks and nobody wants them. A
+     * proxy for a local queue gets it although others wait, with a recall.
      */
     void entryEnded(SpareTokens rest) {
         for (Claim claim : askedInThisEntry) {
-            if (!recalls.containsKey(claim) && locks.get(claim.name()).queue().isEmpty()) {
+            boolean isAwaited = !locks.get(claim.name()).queue().isEmpty();
+            boolean isProxy = claim.extras().get(ExtraTerm.HAND_OFF) != 0;
+            if (!recalls.containsKey(claim) && (isProxy || !isAwaited)) {
                 holdOf(claim)
                         .filter(hold -> hold.deadlineMillis() == 0)
                         .ifPresent(hold -> give(hold, rest));
+                if (isAwaited) {
+                    wanted(claim.name());
+                }
             }
         }
         askedInThisEntry.clear();

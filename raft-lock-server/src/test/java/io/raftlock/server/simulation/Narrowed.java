@@ -32,6 +32,10 @@ enum Narrowed {
     COUNTS(Workload.COUNTS, 2, mixed()),
     CACHED_LOCKS(Workload.CACHED_LOCKS, 4, mixed()),
     THREADS(Workload.THREADS, 1, shortStalls()),
+    HAND_OFFS(Workload.HAND_OFFS, 2, mixed()),
+
+    /** Clients hand off locks that few others want, and lose their sessions in between. */
+    HAND_OFFS_AND_CUT_OFF(Workload.HAND_OFFS, 8, fault(CUT_OFF, 1_500, 4_000)),
 
     /** Clients cache many locks in calm times, and lose their sessions in between. */
     CACHED_AND_CUT_OFF(Workload.CACHED_LOCKS, 12, fault(CUT_OFF, 1_500, 4_000)),
@@ -173,6 +177,8 @@ enum Narrowed {
                     OVERLOAD;
             case AN_UPGRADE_SURVIVES_ITS_READ_HOLD -> THREADS;
             case A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE -> CACHED_AND_CUT_OFF;
+            case A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT -> HAND_OFFS;
+            case A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE -> HAND_OFFS_AND_CUT_OFF;
             case A_LEASE_IS_COUNTED_FROM_THE_ANSWER -> LOSSES;
             case AN_EXPIRY_IS_NOT_CHECKED_AGAIN -> STALLS;
             case AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER -> STALLS_AND_ELECTIONS;

@@ -71,7 +71,8 @@ final class Program {
         credentials.ifPresent(builder::credentials);
         client = process.build(builder);
         world.beliefs.watch(this);
-        for (long more = chance.between(1, 3); more > 0; more--) {
+        int mostCallers = world.handsOff() ? 6 : 3;
+        for (long more = chance.between(1, mostCallers); more > 0; more--) {
             startCaller(world.schedule.workload());
         }
     }
@@ -154,6 +155,9 @@ final class Program {
     Duration pause() {
         if (isStopping()) {
             return chance.duration(0, 5);
+        }
+        if (world.handsOff() && chance.percent(80)) {
+            return chance.duration(0, 20);
         }
         return chance.duration(0, isQuiet ? 8_000 : chance.percent(8) ? 2_000 : 60);
     }

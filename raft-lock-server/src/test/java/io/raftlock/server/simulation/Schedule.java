@@ -34,7 +34,9 @@ record Schedule(
         /** Threads own the locks, and take one within another. */
         THREADS(20, 80, 20, 30),
         /** Candidates beside callers of the same locks. */
-        ELECTIONS(20, 0, 0, 50);
+        ELECTIONS(20, 0, 0, 50),
+        /** Many callers in each client want the same cached locks, and mostly hand them off. */
+        HAND_OFFS(93, 50, 20, 40);
 
         /** Of the acquires of single mutexes. */
         final int cachedPercent;
@@ -56,7 +58,7 @@ record Schedule(
         }
 
         boolean hasReservations() {
-            return this == SETS_AND_RESERVATIONS || this == CACHED_LOCKS;
+            return this == SETS_AND_RESERVATIONS || this == CACHED_LOCKS || this == HAND_OFFS;
         }
 
         /** Returns how the lock with that number is acquired; more often in a way that repeats. */
@@ -69,6 +71,10 @@ record Schedule(
                 case SETS_AND_RESERVATIONS -> List.of(MUTEX, SET);
                 case COUNTS -> List.of(SEMAPHORE);
                 case CACHED_LOCKS -> List.of(MUTEX, MUTEX, MUTEX, MUTEX, SET);
+                case HAND_OFFS ->
+                        lock == 0
+                                ? List.of(MUTEX)
+                                : List.of(MUTEX, MUTEX, MUTEX, MUTEX, MUTEX, MUTEX, SET);
                 case THREADS -> lock % 3 == 0 ? readWrite : List.of(MUTEX);
             };
         }

@@ -100,14 +100,16 @@ final class ThreadCaller implements Runnable {
             validate(held);
         }
         Belief second =
-                isStillHeld(held) && mayNest && chance.percent(70) ? lockSecond(held) : null;
+                isStillHeld(held) && mayNest && chance.percent(world.handsOff() ? 20 : 70)
+                        ? lockSecond(held)
+                        : null;
         unlock(held);
         if (call.asyncRelease && held.token != Beliefs.NO_TOKEN && chance.percent(10)) {
             validate(held);
         }
         if (second != null) {
             work(second, false);
-        } else if (call.isCached() && chance.percent(10)) {
+        } else if (call.isCached() && chance.percent(world.handsOff() ? 1 : 10)) {
             takeInABurst(call);
         }
     }

@@ -48,6 +48,11 @@ final class World {
                         .toList();
     }
 
+    /** Whether callers use local hand-off. Then they do less of what interrupts it. */
+    boolean handsOff() {
+        return schedule.workload() == Schedule.Workload.HAND_OFFS;
+    }
+
     void count(Feature feature) {
         exercised.merge(feature, 1L, Long::sum);
     }
