@@ -1,14 +1,18 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.history.Event.SessionSeen;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.ledger.LoggedHold;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Each take of a cached lock has a new and higher token, which the log gave to a hold of its
- * client, and lies within that hold. That no two takes overlap is invariant 11.
+ * client, and lies within that hold. None begins while its session is suspect. That no two takes
+ * overlap is invariant 11.
  */
 final class CachedTakeCheck extends Check {
     CachedTakeCheck() {
@@ -25,6 +29,8 @@ final class CachedTakeCheck extends Check {
                 new Scan(
                         evidence,
                         new PositionTimes(LogPositions.of(evidence)),
+                        new TakeTimes(evidence),
+                        lastSuspicions(evidence),
                         new UnreliableClocks(evidence),
                         findings);
         for (List<Operation> calls : evidence.history().byLock().values()) {
@@ -40,8 +46,32 @@ final class CachedTakeCheck extends Check {
         }
     }
 
+    /** The time from the report that a session is suspect to the report that it is lost. */
+    private record Suspicion(long fromNanos, long toNanos) {}
+
+    /**
+     * Returns the suspicions that ended with the loss, by session. The others prove nothing: a
+     * client hands out locks again before it reports the recovery.
+     */
+    private static Map<Long, Suspicion> lastSuspicions(Evidence evidence) {
+        Map<Long, SessionSeen> latest = new HashMap<>();
+        Map<Long, Suspicion> suspicions = new HashMap<>();
+        for (SessionSeen seen : evidence.history().all(SessionSeen.class).toList()) {
+            SessionSeen before = latest.put(seen.session(), seen);
+            if (seen.state().equals("LOST") && before != null && before.state().equals("SUSPECT")) {
+                suspicions.put(seen.session(), new Suspicion(before.atNanos(), seen.atNanos()));
+            }
+        }
+        return suspicions;
+    }
+
     private record Scan(
-            Evidence evidence, PositionTimes times, UnreliableClocks clocks, Findings findings) {
+            Evidence evidence,
+            PositionTimes times,
+            TakeTimes takes,
+            Map<Long, Suspicion> suspicions,
+            UnreliableClocks clocks,
+            Findings findings) {
         void checkHold(Operation take) {
             findings.examined();
             LoggedHold held = evidence.ledger().holdCovering(take.lock(), take.token());
@@ -49,7 +79,15 @@ final class CachedTakeCheck extends Check {
                 report(take, "which the log has not given to its client");
                 return;
             }
-            long usedNanos = evidence.history().confirmedUntil(take).orElse(take.invokedNanos());
+            long takenNanos = takes.earliestNanos(take, held);
+            Suspicion suspicion = suspicions.get(held.session());
+            if (suspicion != null
+                    && take.token() != held.token()
+                    && takenNanos > suspicion.fromNanos
+                    && takenNanos < suspicion.toNanos) {
+                report(take, "although its session was suspect");
+            }
+            long usedNanos = evidence.history().confirmedUntil(take).orElse(takenNanos);
             long endedBy = times.appliedByNanos(held.ended());
             if (usedNanos > endedBy && !clocks.wereUnreliable(take.client(), endedBy, usedNanos)) {
                 report(

@@ -32,7 +32,9 @@ public final class Checks {
                     new DetachedHoldCheck(),
                     new LatchCheck(),
                     new CachedTakeCheck(),
-                    new RecallCheck());
+                    new RecallCheck(),
+                    new HandOffCheck(),
+                    new AsyncReleaseCheck());
 
     private Checks() {}
 }

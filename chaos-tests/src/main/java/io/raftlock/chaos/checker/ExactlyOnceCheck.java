@@ -129,7 +129,7 @@ final class ExactlyOnceCheck extends Check {
             Holder hold = Holder.of(call, call.token());
             if (call.action() == Action.REENTER) {
                 reentered.add(hold);
-            } else if (call.action() == Action.RELEASE
+            } else if (call.isRelease()
                     && call.isOk()
                     && !released.add(hold)
                     && !reentered.contains(hold)) {

@@ -30,7 +30,7 @@ final class FailCheck extends Check {
         Set<Holder> releases = new HashSet<>();
         Set<Holder> alsoReleased = new HashSet<>();
         evidence.history().operations().stream()
-                .filter(call -> call.action() == Action.RELEASE)
+                .filter(Operation::isRelease)
                 .forEach(
                         call -> {
                             Holder hold = Holder.of(call, call.token());

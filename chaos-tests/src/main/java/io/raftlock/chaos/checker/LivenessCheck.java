@@ -62,7 +62,7 @@ public final class LivenessCheck extends Check {
 
     private static long[] okAnswers(RunHistory history) {
         return history.operations().stream()
-                .filter(call -> call.isOk() && !call.isCached())
+                .filter(call -> call.isOk() && !call.mayBeLocal())
                 .mapToLong(Operation::returnedNanos)
                 .sorted()
                 .toArray();

@@ -61,7 +61,7 @@ final class LogPositions {
             }
         } else if (saysNotHeld(call)) {
             placeRefusal(call, ErrorCode.NOT_HOLDER);
-        } else if (call.action() == Action.RELEASE) {
+        } else if (call.isRelease()) {
             releases.computeIfAbsent(release(call), key -> new ArrayList<>()).add(call);
         }
     }

@@ -65,7 +65,7 @@ final class MutexHistory {
     private void releases(List<Operation> calls) {
         Map<Long, Operation> answered = new HashMap<>();
         for (Operation call : calls) {
-            if (call.action() == Action.RELEASE) {
+            if (call.isRelease()) {
                 release(call, answered);
             }
         }

@@ -88,6 +88,10 @@ public record Validity(List<String> reasons) {
                 && calls.stream().allMatch(call -> evidence.takenAgainBy(call) == null)) {
             reasons.add("no lock was taken from a cache");
         }
+        if (calls.stream().anyMatch(call -> call.action() == Action.HAND_OFF_LOCK)
+                && new HandOffCheck().run(evidence).examined() == 0) {
+            reasons.add("no lock was handed off while another client waited");
+        }
     }
 
     // -- faults with an effect

@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 /** One thread of a client, with its settings and its source of randomness. Owned by that thread. */
 final class Actor {
+    /** The share of acquires whose release does not wait for the cluster. */
+    private static final int ASYNC_RELEASE_ONE_IN = 4;
+
     private final int number;
     private final Random random;
     private final CallLog calls;
@@ -166,7 +169,9 @@ final class Actor {
 
     private Optional<Holding> take(Action action, String lock, long detached, Take take) {
         long call = calls.invoked(number, action, lock, detached);
-        AcquireOptions options = AcquireOptions.defaults().metadata(Long.toString(call));
+        boolean isAsync = random.nextInt(ASYNC_RELEASE_ONE_IN) == 0;
+        AcquireOptions options =
+                AcquireOptions.defaults().metadata(Long.toString(call)).asyncRelease(isAsync);
         Optional<Taken> taken;
         try {
             taken = take.with(options);
@@ -177,7 +182,8 @@ final class Actor {
         if (taken.isEmpty()) {
             calls.returned(call, CallOutcome.fail("not available"));
         }
-        return taken.map(each -> granted(call, lock, each));
+        Action release = isAsync ? Action.ASYNC_RELEASE : Action.RELEASE;
+        return taken.map(each -> granted(call, lock, each).releasedBy(release));
     }
 
     private Holding granted(long call, String lock, Taken taken) {

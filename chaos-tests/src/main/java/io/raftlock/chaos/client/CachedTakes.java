@@ -15,8 +15,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class CachedTakes extends ClientWorkload {
     /** Longer than any call may wait, so that only a recall serves a waiter in time. */
-    private static final AcquireOptions CACHED =
-            AcquireOptions.defaults().cacheFor(Duration.ofMinutes(10));
+    static final AcquireOptions CACHED = AcquireOptions.defaults().cacheFor(Duration.ofMinutes(10));
 
     private static final int MOST_TAKES = 40;
     private static final int LONGEST_WAIT_MILLIS = 100;
@@ -47,7 +46,7 @@ final class CachedTakes extends ClientWorkload {
             if (taken.isEmpty()) {
                 return;
             }
-            use(taken.get());
+            use(actor, client, store, taken.get());
             if (oneIn(100)) {
                 skipTokens(lock, taken.get().token());
             }
@@ -65,10 +64,12 @@ final class CachedTakes extends ClientWorkload {
         };
     }
 
-    private void use(Holding holding) throws InterruptedException, TimeoutException {
+    /** Uses a cached lock in one of three ways, and releases it. */
+    static void use(Actor actor, WatchedClient client, StoreClient store, Holding holding)
+            throws InterruptedException, TimeoutException {
         try {
             switch (actor.random().nextInt(8)) {
-                case 0 -> probe();
+                case 0 -> probe(actor, client);
                 case 1 -> FencedUpdates.update(actor, store, holding);
                 default -> holding.keep(actor.randomNanos(actor.spec().holdMillis()));
             }
@@ -81,7 +82,7 @@ final class CachedTakes extends ClientWorkload {
      * Acquires a lock that nobody else wants. Its token shows how much of the log the client has
      * heard of.
      */
-    private void probe() {
+    private static void probe(Actor actor, WatchedClient client) {
         String name = "probe/%s/%d".formatted(actor.calls().client(), actor.number());
         FencedMutex.acquire(actor, client.lock(name)).ifPresent(Holding::release);
     }

@@ -18,6 +18,7 @@ final class Holding {
     private final LockHandle held;
     private long heldAtNanos;
     private boolean over;
+    private Action usualRelease = Action.RELEASE;
 
     /**
      * @param call id of the acquire
@@ -30,6 +31,12 @@ final class Holding {
         this.token = token;
         this.held = held;
         this.heldAtNanos = grantedNanos;
+    }
+
+    /** Sets the kind of call that {@link #release()} is, given the options of the acquire. */
+    Holding releasedBy(Action action) {
+        usualRelease = action;
+        return this;
     }
 
     String lock() {
@@ -71,7 +78,7 @@ final class Holding {
 
     /** Releases the lock. */
     void release() {
-        release(Action.RELEASE);
+        release(usualRelease);
     }
 
     /** Releases the lock, and reports that as this kind of call. */

@@ -22,6 +22,8 @@ public enum WorkloadKind {
     LOCK_SETS,
     /** Takes locks again and again that stay with their client, while others ask for them. */
     CACHED_LOCKS,
+    /** Threads of two clients want one cached lock, and hand it off within each client. */
+    HAND_OFF,
     /** Is silent for about a TTL, reconnects, or closes with held locks. */
     SESSIONS,
     /** Holds many of thousands of locks in many sessions. */

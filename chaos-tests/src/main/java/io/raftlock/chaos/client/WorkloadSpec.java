@@ -58,6 +58,7 @@ public record WorkloadSpec(
             case LATCH -> usual(kind, "latch", 1, 4, 1, ttlMillis, 0);
             case LOCK_SETS -> usual(kind, "set", 4, 4, 1, ttlMillis, 1);
             case CACHED_LOCKS -> usual(kind, "cached", 10, 4, 1, ttlMillis, 0);
+            case HAND_OFF -> usual(kind, "hand-off", 1, HandOffs.ACTORS, 1, ttlMillis, 0);
             case SESSIONS -> usual(kind, "session", 4, 3, 1, ttlMillis, 0);
             case MANY_KEYS -> usual(kind, "key", 10_000, 4, 8, ttlMillis, 0);
             case HOLDER_READS -> usual(kind, "read", 3, 2, 1, ttlMillis, 0);

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.client;
 
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Creates the workloads of a client's actors. Owned by the thread that starts the actors. */
 final class Workloads {
@@ -8,7 +9,7 @@ final class Workloads {
     private final LockClients clients;
     private final Nodes nodes;
     private final StoreClient store;
-    private @Nullable WatchedClient shared;
+    private final Map<Integer, WatchedClient> shared = new HashMap<>();
 
     Workloads(WorkloadKind kind, LockClients clients, Nodes nodes, StoreClient store) {
         this.kind = kind;
@@ -30,6 +31,7 @@ final class Workloads {
             case LOCK_SETS -> new SetsAndDetachedHolds(actor, clients);
             case CACHED_LOCKS ->
                     new CachedTakes(actor, actor.number() < 2 ? shared() : clients.open(), store);
+            case HAND_OFF -> new HandOffs(actor, shared(HandOffs.clientOf(actor)), store);
             case SESSIONS -> new SilentSessions(actor, clients, nodes);
             case MANY_KEYS -> new ManyKeys(actor, clients);
             case HOLDER_READS -> new HolderReads(actor, nodes);
@@ -41,11 +43,10 @@ final class Workloads {
 
     /** Returns the client that the actors of a program share. */
     private WatchedClient shared() {
-        WatchedClient client = shared;
-        if (client == null) {
-            client = clients.open();
-            shared = client;
-        }
-        return client;
+        return shared(0);
+    }
+
+    private WatchedClient shared(int number) {
+        return shared.computeIfAbsent(number, any -> clients.open());
     }
 }

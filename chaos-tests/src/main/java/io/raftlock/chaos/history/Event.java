@@ -43,10 +43,14 @@ public sealed interface Event {
         /** Reenters a lock that the same owner holds, which sends no request. */
         REENTER,
         RELEASE,
+        /** Releases a lock without waiting for the cluster, so that it takes effect later. */
+        ASYNC_RELEASE,
         /**
          * Acquires a lock that may stay with the client. Carries no id, and may send no request.
          */
         CACHED_LOCK,
+        /** The same, but may wait in the client, within the limits of {@link HandOffLimits}. */
+        HAND_OFF_LOCK,
         /** Releases such a lock, which may send no request either. */
         CACHED_RELEASE,
         /** Ends a hold, and leaves the lock taken for a while. */

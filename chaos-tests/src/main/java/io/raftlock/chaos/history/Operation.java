@@ -73,7 +73,21 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
 
     /** Whether the client may have answered the call from its cache. */
     public boolean isCached() {
-        return action() == Action.CACHED_LOCK || action() == Action.CACHED_RELEASE;
+        return isCachedAcquire() || action() == Action.CACHED_RELEASE;
+    }
+
+    private boolean isCachedAcquire() {
+        return action() == Action.CACHED_LOCK || action() == Action.HAND_OFF_LOCK;
+    }
+
+    /** Whether the call may have succeeded without an answer of the cluster. */
+    public boolean mayBeLocal() {
+        return isCached() || action() == Action.ASYNC_RELEASE;
+    }
+
+    /** Whether the call releases a hold in the cluster, with or without waiting. */
+    public boolean isRelease() {
+        return action() == Action.RELEASE || action() == Action.ASYNC_RELEASE;
     }
 
     /** Whether the call acquires a lock, without reentries, retries and cached locks. */
@@ -82,7 +96,9 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
             case LOCK, TRY_LOCK, TIMED_LOCK, TAKE_UP -> true;
             case REENTER,
                     RELEASE,
+                    ASYNC_RELEASE,
                     CACHED_LOCK,
+                    HAND_OFF_LOCK,
                     CACHED_RELEASE,
                     DETACH,
                     COUNT_DOWN,
@@ -95,7 +111,7 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
 
     /** Whether the call returned a new hold, from the cluster or from the cache. */
     public boolean isGranted() {
-        return isOk() && (isAcquire() || action() == Action.CACHED_LOCK);
+        return isOk() && (isAcquire() || isCachedAcquire());
     }
 
     /** Returns the number in the answer, such as the granted token, or else that in the request. */

@@ -125,11 +125,12 @@ public final class RunHistory {
     /**
      * Returns the time by which a call took effect: when it or a retry of it returned OK. Returns
      * {@link Operation#NEVER} if neither did. A failed call may have an effect that is revoked
-     * later.
+     * later, and a release that did not wait takes effect at any later time.
      */
     public long settledNanos(Operation operation) {
+        boolean isSettled = operation.isOk() && operation.action() != Action.ASYNC_RELEASE;
         return Math.min(
-                operation.isOk() ? operation.returnedNanos() : Operation.NEVER,
+                isSettled ? operation.returnedNanos() : Operation.NEVER,
                 settledNanos.getOrDefault(operation.call(), Operation.NEVER));
     }
 

@@ -289,7 +289,7 @@ public final class Ledger {
         return waitsByLock;
     }
 
-    /** Returns the acquire requests of a call. A correct client sends at most one. */
+    /** Returns the acquire requests of a call: several if one has overtaken a release. */
     public List<NumberedCommand> acquiresOf(long call) {
         return acquiresByCall.getOrDefault(call, List.of());
     }

@@ -250,7 +250,9 @@ final class Replay {
     private void performed(long position, Command.Numbered command, Outcome outcome) {
         long session = command.request().session().value();
         if (command.request() instanceof Request.Acquire acquire) {
-            Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
+            Claim claim =
+                    new Claim(
+                            acquire.session(), acquire.number(), acquire.lock(), command.extras());
             acquired(position, claim, outcome);
         } else if (command.request() instanceof Request.Release release) {
             if (outcome instanceof Outcome.Released) {

@@ -53,6 +53,7 @@ final class Clients {
                             RESIZED_SEMAPHORE,
                             LATCH,
                             CACHED_LOCKS,
+                            HAND_OFF,
                             LOCK_SETS ->
                             TTL_MILLIS;
                     case FAIR_QUEUE, MANY_KEYS, HOLDER_READS, RETRIES, SWEEP -> LONG_TTL_MILLIS;

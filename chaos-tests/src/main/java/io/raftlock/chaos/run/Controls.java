@@ -66,6 +66,14 @@ final class Controls {
                     new Control(
                             "control-leases",
                             "A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE",
+                            List.of(22)),
+                    new Control(
+                            "control-hand-off",
+                            "A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT",
+                            List.of(24)),
+                    new Control(
+                            "control-hand-off",
+                            "A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE",
                             List.of(22)));
 
     private Controls() {}

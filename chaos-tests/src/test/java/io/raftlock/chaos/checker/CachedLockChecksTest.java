@@ -46,38 +46,38 @@ class CachedLockChecksTest {
         take("a", run.log().position() + 1, 30);
         run.log().release(run.session("a"), "x", OWNER, token);
         run.lock("b", "x", 40, 41);
-        assertThat(broken()).isEmpty();
+        assertThat(run.broken()).isEmpty();
     }
 
     @Test
     void aTokenBeyondTheRangeIsFound() {
         take("a", token + LogPosition.MAX_BATCH, 20);
-        assertThat(broken()).containsExactly(22);
+        assertThat(run.broken()).containsExactly(22);
     }
 
     @Test
     void aTokenOfAnotherClientIsFound() {
         take("b", token + 1, 20);
-        assertThat(broken()).containsExactly(22);
+        assertThat(run.broken()).containsExactly(22);
     }
 
     @Test
     void aRepeatedTokenIsFound() {
         take("a", token, 20);
-        assertThat(broken()).containsExactly(22);
+        assertThat(run.broken()).containsExactly(22);
     }
 
     @Test
     void aFallingTokenIsFound() {
         take("a", token + 2, 20);
         take("a", token + 1, 30);
-        assertThat(broken()).containsExactly(22);
+        assertThat(run.broken()).containsExactly(22);
     }
 
     @Test
     void takesThatOverlapAreFound() {
         take("a", token + 1, 12);
-        assertThat(broken()).containsExactly(11);
+        assertThat(run.broken()).containsExactly(11);
     }
 
     @Test
@@ -85,7 +85,7 @@ class CachedLockChecksTest {
         run.log().expire(run.session("a"));
         run.lock("b", "other", 2_000, 2_001);
         take("a", token + 1, 2_010);
-        assertThat(broken()).containsExactly(22);
+        assertThat(run.broken()).containsExactly(22);
     }
 
     @Test
@@ -93,10 +93,10 @@ class CachedLockChecksTest {
         run.busy("b", "x", 20, 21);
         take("a", token + 1, 30);
         run.lock("a", "probe", 40, 41);
-        assertThat(broken()).isEmpty();
+        assertThat(run.broken()).isEmpty();
 
         take("a", token + 2, 50);
-        assertThat(broken()).containsExactly(23);
+        assertThat(run.broken()).containsExactly(23);
     }
 
     @Test
@@ -105,10 +105,10 @@ class CachedLockChecksTest {
         run.busy("b", "x", 20, 21);
         run.lock("a", "probe", 40, 41);
         take("a", token + 1, 2_400);
-        assertThat(broken()).isEmpty();
+        assertThat(run.broken()).isEmpty();
 
         take("a", token + 2, 2_600);
-        assertThat(broken()).containsExactly(23);
+        assertThat(run.broken()).containsExactly(23);
     }
 
     @Test
@@ -123,13 +123,5 @@ class CachedLockChecksTest {
     private void take(String client, long with, long at) {
         long call = run.invoked(client, Action.CACHED_LOCK, "x", 0, at);
         run.returned(call, Result.OK, with, at + 1).believes(call, at + 5);
-    }
-
-    private List<Integer> broken() {
-        Evidence evidence = run.evidence();
-        return Checks.ALL.stream()
-                .filter(check -> !check.check(evidence).isEmpty())
-                .map(Check::invariant)
-                .toList();
     }
 }

@@ -131,6 +131,15 @@ final class RunFixture {
         return new Evidence(history, ledger, settings);
     }
 
+    /** Returns the numbers of the violated invariants. */
+    List<Integer> broken() {
+        Evidence evidence = evidence();
+        return Checks.ALL.stream()
+                .filter(check -> !check.check(evidence).isEmpty())
+                .map(Check::invariant)
+                .toList();
+    }
+
     /** Asserts that the checks of answers pass (invariants 1 to 7, 11, 13 and from 19 on). */
     void assertAnswersPass() {
         for (Check check : Checks.ALL) {

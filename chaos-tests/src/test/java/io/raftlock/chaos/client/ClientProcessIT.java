@@ -46,7 +46,12 @@ class ClientProcessIT {
     private static final Duration STOP_BOUND = Duration.ofSeconds(10);
     private static final int AT_ONCE = 3;
     private static final Set<Action> ACQUIRES =
-            EnumSet.of(Action.CACHED_LOCK, Action.LOCK, Action.TRY_LOCK, Action.TIMED_LOCK);
+            EnumSet.of(
+                    Action.CACHED_LOCK,
+                    Action.HAND_OFF_LOCK,
+                    Action.LOCK,
+                    Action.TRY_LOCK,
+                    Action.TIMED_LOCK);
     private static final Pattern SHARED = Pattern.compile("(read-write|semaphore|resized)/.*");
     private static final Duration WORK = Duration.ofSeconds(3);
     private static final Path FOLDER = ChaosRun.defaultFolder().resolve("client-process");
@@ -99,6 +104,8 @@ class ClientProcessIT {
         assertThat(notes()).extracting(Event.Noted::kind).containsOnly("reads", WorkloadSpec.SWEPT);
         assertThat(ofType(Event.ClientEnded.class)).hasSize(WorkloadKind.values().length);
         checkCallsAndTokens();
+        assertThat(ofType(Event.Invoked.class))
+                .anyMatch(each -> each.action() == Action.ASYNC_RELEASE);
         assertThat(ofType(Event.Stored.class)).anyMatch(each -> each.basedOn() > 0);
         assertThat(store.lost("store/0")).isEmpty();
     }
@@ -228,6 +235,7 @@ class ClientProcessIT {
             case LOCK_SETS -> mutexActionsAnd(Action.DETACH, Action.TAKE_UP);
             case RESIZED_SEMAPHORE -> mutexActionsAnd(Action.RESIZE);
             case CACHED_LOCKS -> mutexActionsAnd(Action.CACHED_LOCK, Action.CACHED_RELEASE);
+            case HAND_OFF -> mutexActionsAnd(Action.HAND_OFF_LOCK, Action.CACHED_RELEASE);
             case LATCH -> EnumSet.of(Action.COUNT_DOWN, Action.AWAIT);
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case SESSIONS -> EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
@@ -275,6 +283,8 @@ class ClientProcessIT {
         callsOf(client).stream()
                 .filter(each -> ok.contains(each.call()))
                 .forEach(each -> done.add(each.action()));
+        // Any workload may release without waiting.
+        done.remove(Action.ASYNC_RELEASE);
         return done;
     }
 
