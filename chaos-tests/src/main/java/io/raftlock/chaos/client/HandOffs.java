@@ -48,8 +48,16 @@ final class HandOffs extends ClientWorkload {
         actor.awaitTurn();
         Optional<Holding> taken = acquire(lock);
         client.look();
-        if (taken.isPresent()) {
+        if (taken.isEmpty()) {
+            return;
+        }
+        // A holder that calls the cluster would stop the hand-offs as soon as its client is cut
+        // off.
+        if (isHot && actor.random().nextBoolean()) {
             CachedTakes.use(actor, client, store, taken.get());
+        } else {
+            taken.get().keep(actor.randomNanos(actor.spec().holdMillis()));
+            taken.get().release(Action.CACHED_RELEASE);
         }
     }
 
