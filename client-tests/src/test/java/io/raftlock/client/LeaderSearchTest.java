@@ -42,6 +42,35 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @Test
+    void afterAResetTheLeaderIsTriedFirst() {
+        grant();
+        for (int round = 0; round < 3; round++) {
+            loop.advance(TTL);
+            cluster.connects.clear();
+            cluster.cutConnections();
+            loop.advance(Duration.ofSeconds(1));
+            assertThat(cluster.connects).containsExactly(cluster.nodes.get(0).address);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {70, 90, 110, 130, 150, 170, 200, 250})
+    void theSuccessorOfACrashedLeaderIsFoundAsSoonAsItLeads(long electionMillis) {
+        grant().releaseAsync();
+        loop.advance(TTL);
+        cluster.connects.clear();
+        cluster.kill(0);
+        CompletableFuture<LockGrant> future = lock.acquireAsync();
+        loop.advance(Duration.ofMillis(electionMillis));
+
+        cluster.elect(1);
+        cluster.nodes.forEach(ScriptedCluster.Node::nameLeader);
+
+        assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(30));
+        assertThat(cluster.connects).hasSizeLessThanOrEqualTo(5);
+    }
+
+    @Test
     void nodesThatNameEachOtherAreNotAskedWithoutPause() {
         cluster.elect(-1);
         cluster.nodes.get(0).hint = cluster.nodes.get(1).address.toString();

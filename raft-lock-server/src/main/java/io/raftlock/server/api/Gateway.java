@@ -24,10 +24,13 @@ import java.util.function.Consumer;
  * {@link ApiError} otherwise. Owned by the API's thread.
  */
 final class Gateway {
-    /** For how long new attempts are made. An election takes about a second. */
+    /** For how long new attempts are made. An election may take about a second. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long RETRY_MILLIS = 100;
+    /** Pauses start short, as a leader whose process has ended is replaced at once. */
+    private static final long FIRST_RETRY_MILLIS = 20;
+
+    private static final long LONGEST_RETRY_MILLIS = 100;
 
     /** Leaders that speak this version of the protocol cancel uncollected acquires. */
     private static final int EXPIRY_VERSION = 3;
@@ -103,6 +106,7 @@ final class Gateway {
         private final long beganNanos = System.nanoTime();
         private final CompletableFuture<Response> result = new CompletableFuture<>();
         private boolean mayBeDone;
+        private long retryMillis = FIRST_RETRY_MILLIS;
 
         Exchange(
                 HttpCaller caller,
@@ -216,7 +220,8 @@ final class Gateway {
         private void failed(ApiError error) {
             boolean mayPass = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
             if (mayPass && System.nanoTime() - beganNanos < PATIENCE_NANOS) {
-                schedule(this::attempt, RETRY_MILLIS);
+                schedule(this::attempt, retryMillis);
+                retryMillis = Math.min(LONGEST_RETRY_MILLIS, retryMillis + retryMillis / 4);
             } else {
                 result.completeExceptionally(mayBeDone ? error.afterEffect() : error);
             }

@@ -21,6 +21,10 @@ import java.util.random.RandomGenerator;
  * <p>A node that does not answer promptly may be dead or just far away. So the next one is tried in
  * parallel, and the first to answer is used.
  *
+ * <p>If the leader's connection breaks, the leader is tried first, as it may have been a mere
+ * reset. If that fails too, its process has probably ended and the others are electing a successor:
+ * the link waits at the next node, which names the successor as soon as there is one.
+ *
  * <p>Behind a load balancer, the address at which nodes name the leader may be unreachable. The
  * link then reconnects through the balancer until it meets the leader, at the pace of {@link
  * Redials}.
@@ -39,9 +43,9 @@ public final class LeaderLink {
     private static final int MAX_HINTS_IN_A_ROW = 2;
 
     /**
-     * How long a node gets to name the next leader or to become it, if it led until now or another
-     * node has named it. A leader that steps down learns its successor sooner than a search among
-     * the other nodes would end.
+     * How long a node gets to name the next leader or to become it, if it led until now, another
+     * node has named it, or the leader has crashed. A leader that steps down learns its successor
+     * sooner than a search among the other nodes would end.
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
@@ -82,6 +86,14 @@ public final class LeaderLink {
      * @param silenceNanos after which a node that does not answer counts as dead
      */
     public record Settings(Request.Hello hello, long silenceNanos) {}
+
+    /** Why a node is tried. */
+    private enum Reason {
+        IN_TURN,
+        NAMED_AS_LEADER,
+        LED_UNTIL_BREAK,
+        AFTER_CRASH
+    }
 
     /** The owner of the link. */
     public interface Owner {
@@ -129,7 +141,7 @@ public final class LeaderLink {
     /** Starts to search for the leader, unless there is a connection or a search. */
     public void connect() {
         if (!closed && current == null && pause == null) {
-            connectTo(endpoints.next(), false);
+            connectTo(endpoints.next(), Reason.IN_TURN);
         }
     }
 
@@ -218,8 +230,8 @@ public final class LeaderLink {
         lateAttempts.clear();
     }
 
-    private void connectTo(Address address, boolean isHinted) {
-        Attempt attempt = new Attempt(address, isHinted);
+    private void connectTo(Address address, Reason why) {
+        Attempt attempt = new Attempt(address, why);
         current = attempt;
         attempt.node.open(transport, address);
     }
@@ -239,7 +251,8 @@ public final class LeaderLink {
         }
         front = endpoints.isFront(first.address) ? first.address : null;
         for (Attempt late : List.copyOf(lateAttempts)) {
-            if (!late.isHinted || !endpoints.mayBeBehind(late.address, first.address)) {
+            if (late.why != Reason.NAMED_AS_LEADER
+                    || !endpoints.mayBeBehind(late.address, first.address)) {
                 lateAttempts.remove(late);
                 late.end();
             }
@@ -261,7 +274,7 @@ public final class LeaderLink {
         current = null;
         lateAttempts.add(attempt);
         searchLog.notServed(now);
-        continueSearch(attempt.address, null);
+        continueSearch(attempt, null);
     }
 
     private void fail(Attempt attempt, String reason) {
@@ -296,32 +309,45 @@ public final class LeaderLink {
         if (attempt.awaitsLeader && hint == null) {
             // The wait for a leader served as the pause before the next node.
             hintsInARow = 0;
-            connectTo(attempt.redialsNext ? endpoints.nextFront() : endpoints.next(), false);
+            connectTo(
+                    attempt.redialsNext ? endpoints.nextFront() : endpoints.next(), Reason.IN_TURN);
         } else {
-            continueSearch(attempt.address, hint);
+            continueSearch(attempt, hint);
         }
     }
 
-    private void continueSearch(Address left, @Nullable Address hint) {
+    private void continueSearch(Attempt previous, @Nullable Address hint) {
+        Address left = previous.address;
         if (hint != null && mayFollow(hint, left)) {
             hintsInARow++;
-            connectTo(hint, true);
+            connectTo(hint, Reason.NAMED_AS_LEADER);
             return;
         }
         if (front != null && endpoints.mayBeBehind(left, front)) {
             // Members may all be unreachable, so no time is spent on two of them in a row.
-            connectTo(front, false);
+            connectTo(front, Reason.IN_TURN);
             return;
         }
         hintsInARow = 0;
-        boolean isRedial = redials.isDue() && endpoints.isFront(left);
+        if (redials.isDue() && endpoints.isFront(left)) {
+            pause(redials.nextPauseNanos(), () -> connectTo(endpoints.nextFront(), Reason.IN_TURN));
+        } else if (previous.brokeWhileLeading()) {
+            pause(backoff.nextNanos(), () -> connectTo(left, Reason.LED_UNTIL_BREAK));
+        } else if (previous.showsCrash()) {
+            connectTo(endpoints.next(), Reason.AFTER_CRASH);
+        } else {
+            pause(backoff.nextNanos(), () -> connectTo(endpoints.next(), Reason.IN_TURN));
+        }
+    }
+
+    private void pause(long nanos, Runnable next) {
         pause =
                 loop.schedule(
                         () -> {
                             pause = null;
-                            connectTo(isRedial ? endpoints.nextFront() : endpoints.next(), false);
+                            next.run();
                         },
-                        isRedial ? redials.nextPauseNanos() : backoff.nextNanos());
+                        nanos);
     }
 
     private boolean mayFollow(Address hint, Address from) {
@@ -335,7 +361,7 @@ public final class LeaderLink {
     /** One attempt to use a node as the leader. */
     private final class Attempt implements NodeConnection.Owner {
         private final Address address;
-        private final boolean isHinted;
+        private final Reason why;
         private final NodeConnection node = new NodeConnection(loop, settings, this);
         private Loop.Timer leaderTimer = Loop.Timer.NONE;
         private boolean up;
@@ -345,9 +371,9 @@ public final class LeaderLink {
         private boolean leads;
         private long leadsSinceNanos;
 
-        Attempt(Address address, boolean isHinted) {
+        Attempt(Address address, Reason why) {
             this.address = address;
-            this.isHinted = isHinted;
+            this.why = why;
         }
 
         @Override
@@ -450,7 +476,9 @@ public final class LeaderLink {
                 return redials.nextPauseNanos();
             }
             long pause = backoff.nextNanos();
-            return leads || isHinted ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
+            boolean expectsSuccessor =
+                    leads || why == Reason.NAMED_AS_LEADER || why == Reason.AFTER_CRASH;
+            return expectsSuccessor ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
         }
 
         void confirmLeader() {
@@ -463,6 +491,15 @@ public final class LeaderLink {
                 leadsSinceNanos = loop.nanoTime();
                 searchLog.leaderFound(leadsSinceNanos);
             }
+        }
+
+        boolean brokeWhileLeading() {
+            return leads && !awaitsLeader && node.isBroken();
+        }
+
+        /** Whether the leader whose connection broke has not accepted a new one either. */
+        boolean showsCrash() {
+            return why == Reason.LED_UNTIL_BREAK && !up && !awaitsLeader && node.isBroken();
         }
 
         boolean hasLedLong() {
