@@ -25,6 +25,7 @@ public final class ElectionNoise {
                     "received invalid PreVoteResponse",
                     "received invalid RequestVoteResponse",
                     "received stale RequestVoteResponse",
+                    "raise term {} when get",
                     "ignore stale AppendEntriesRequest",
                     "reject term_unmatched AppendEntriesRequest",
                     "process onConfigurationChangeDone",

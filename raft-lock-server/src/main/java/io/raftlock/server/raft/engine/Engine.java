@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -128,6 +130,14 @@ public final class Engine {
     /** Returns a new thread that writes a node's snapshots, one at a time. */
     public static ThreadPoolExecutor snapshots() {
         return pool(1, new LinkedBlockingQueue<>(), "raft-snapshot");
+    }
+
+    /** Returns a new thread for a node's early elections. Its shutdown drops those not yet due. */
+    public static ScheduledExecutorService elections() {
+        ScheduledThreadPoolExecutor thread =
+                new ScheduledThreadPoolExecutor(1, daemons("raft-election"));
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return thread;
     }
 
     private static ThreadPoolExecutor pool(

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.Polling;
@@ -43,6 +44,14 @@ public final class NodeInternals {
     /** Returns the node's role: LEADER, FOLLOWER, CANDIDATE, TRANSFERRING, ERROR, … */
     public static String role(Node node) {
         return node.getNodeState().name().substring(STATE_PREFIX.length());
+    }
+
+    /** Whether this JVM has that node, and it leads or is transferring leadership. Never blocks. */
+    public static boolean leads(String cluster, String peerId) {
+        PeerId peer = new PeerId();
+        Node node = peer.parse(peerId) ? NodeManager.getInstance().get(cluster, peer) : null;
+        State state = node == null ? null : node.getNodeState();
+        return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
     }
 
     /** Shuts the node down, however far its start came; returns false if the deadline passed. */

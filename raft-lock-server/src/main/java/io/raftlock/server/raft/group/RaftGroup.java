@@ -82,6 +82,7 @@ public final class RaftGroup implements ReplicatedLog {
     private volatile @Nullable Node node;
     private volatile @Nullable NettyRpcServer server;
     private volatile @Nullable DiskWatch diskWatch;
+    private volatile @Nullable LeaderWatch leaderWatch;
 
     private volatile boolean isStopped;
     private volatile LongSupplier tokenFloor = () -> 0;
@@ -184,6 +185,7 @@ public final class RaftGroup implements ReplicatedLog {
                             .collect(Collectors.toSet());
             member.checkMembers(voters);
             listening.acceptOnly(() -> member.registry().knowsCluster() ? Set.of() : voters);
+            leaderWatch = new LeaderWatch(started, listening, transport);
             listening.init(null);
             watchDisk(storage);
         } catch (NodeStartException failure) {
@@ -285,6 +287,10 @@ public final class RaftGroup implements ReplicatedLog {
         closeDiskWatch();
         members.endChanges();
         proposer.end();
+        LeaderWatch watch = leaderWatch;
+        if (watch != null) {
+            watch.close();
+        }
         NettyRpcServer listening = server;
         if (listening != null) {
             listening.shutdown();

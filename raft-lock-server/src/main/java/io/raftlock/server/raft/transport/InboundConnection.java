@@ -3,6 +3,7 @@ package io.raftlock.server.raft.transport;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.Message;
 
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One connection from a peer. Requests are read on its event loop; any thread sends answers. */
@@ -32,20 +34,27 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
     private final Introductions introductions;
+    private final Consumer<String> onLeader;
 
     // Owned by the event loop.
     private boolean isIntroduced;
+    private boolean isFromLeader;
     private @Nullable String certifiedSender;
 
     /** Why all requests except introductions are refused, or null. */
     private @Nullable String refusal;
 
+    /**
+     * @param onLeader called with the sender of the first append request
+     */
     InboundConnection(
             Channel channel,
             SocketWriter writer,
             Map<RaftMessage, RpcProcessor<Message>> processors,
             Supplier<SenderFilter> members,
-            Introductions introductions) {
+            Introductions introductions,
+            Consumer<String> onLeader) {
+        this.onLeader = onLeader;
         this.channel = channel;
         this.members = members;
         this.introductions = introductions;
@@ -76,6 +85,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         if (!members.get().accepts(request.body())) {
             call.sendResponse(error(RaftError.EACCES, "is not a member of this cluster"));
             return;
+        }
+        if (!isFromLeader && request.body() instanceof AppendEntriesRequest append) {
+            isFromLeader = true;
+            onLeader.accept(append.getServerId());
         }
         Executor executor = executorFor(request.type(), processor);
         try {

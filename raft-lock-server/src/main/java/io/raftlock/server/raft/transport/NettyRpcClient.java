@@ -152,6 +152,8 @@ final class NettyRpcClient implements RpcClient {
         PeerLink peer = peer(endpoint);
         boolean ready = peer.isReady();
         if (!ready && createIfAbsent) {
+            // Refusing a call after a mere reset would cost the engine a heartbeat interval.
+            ready = peer.canReconnect();
             peer.startConnecting();
         }
         return ready;
@@ -227,8 +229,7 @@ final class NettyRpcClient implements RpcClient {
                 && !settings.ties().mayRequest(vote)) {
             throw new RemotingException("another node is running for election");
         }
-        Message message = (Message) request;
-        links(endpoint).of(message).call(message, callback, timeoutMillis);
+        links(endpoint).call((Message) request, callback, timeoutMillis);
     }
 
     /** Returns the link for all calls except heartbeats. */

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -64,6 +65,7 @@ public final class NettyRpcServer implements RpcServer {
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-in");
     private volatile @Nullable Channel listening;
     private volatile SenderFilter members = SenderFilter.OPEN;
+    private volatile BiConsumer<String, Channel> leaders = (sender, connection) -> {};
     private volatile LogId snapshot = new LogId();
 
     NettyRpcServer(Endpoint bind, TransportSecurity security) {
@@ -140,6 +142,11 @@ public final class NettyRpcServer implements RpcServer {
         members = new SenderFilter(nodes);
     }
 
+    /** Tells the detector from now on of each connection that brings append requests. */
+    public void reportLeadersTo(CrashDetector detector) {
+        leaders = detector::watch;
+    }
+
     /** Must be called with the last entry of each snapshot that this node has loaded. */
     public void snapshotLoaded(LogId lastEntry) {
         snapshot = lastEntry;
@@ -163,7 +170,8 @@ public final class NettyRpcServer implements RpcServer {
                         security.writer(channel),
                         processors,
                         () -> members,
-                        introductions));
+                        introductions,
+                        sender -> leaders.accept(sender, channel)));
     }
 
     /** The engine ignores the result, so call {@link #bind} first, which throws. */

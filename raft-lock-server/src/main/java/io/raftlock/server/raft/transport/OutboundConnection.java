@@ -114,7 +114,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     private static void refuse(OutboundCall call, String reason) {
         call.dropFrame();
-        call.fail(new RemotingException(reason));
+        call.fail(new ConnectionLostException(reason));
     }
 
     private synchronized boolean await(OutboundCall call) {
@@ -227,7 +227,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         for (OutboundCall call : takeAll()) {
-            call.fail(new RemotingException("the connection to " + link.peer() + " was lost"));
+            call.fail(
+                    new ConnectionLostException("the connection to " + link.peer() + " was lost"));
         }
         ctx.fireChannelInactive();
     }

@@ -39,6 +39,9 @@ final class PeerLink {
     private final AtomicReference<@Nullable Promise<OutboundConnection>> latest =
             new AtomicReference<>();
 
+    /** Whether the peer accepted the last connect that has ended, until this side closes. */
+    private volatile boolean wasReachable;
+
     /**
      * @param onConnected runs on the event loop
      */
@@ -75,6 +78,11 @@ final class PeerLink {
     boolean isReady() {
         Promise<OutboundConnection> attempt = latest.get();
         return attempt != null && isUp(attempt) && window.isOpen();
+    }
+
+    /** Whether a call without a connection would probably get a new one and be written soon. */
+    boolean canReconnect() {
+        return wasReachable && window.isOpen();
     }
 
     /** Whether the peer has introduced itself and its answers are accepted. */
@@ -154,6 +162,7 @@ final class PeerLink {
     }
 
     void close() {
+        wasReachable = false;
         Promise<OutboundConnection> attempt = latest.get();
         if (attempt != null) {
             attempt.addListener(
@@ -202,6 +211,7 @@ final class PeerLink {
         ChannelFuture connected = bootstrap.connect(link.peer().getIp(), link.peer().getPort());
         connected.addListener(
                 done -> {
+                    wasReachable = done.isSuccess();
                     if (!done.isSuccess()) {
                         attempt.setFailure(done.cause());
                         return;

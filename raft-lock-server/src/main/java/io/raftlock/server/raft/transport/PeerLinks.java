@@ -1,5 +1,7 @@
 package io.raftlock.server.raft.transport;
 
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.Message;
 
 import io.raftlock.server.raft.engine.Heartbeats;
@@ -19,8 +21,13 @@ record PeerLinks(PeerLink calls, PeerLink heartbeats) {
         heartbeats.startConnecting();
     }
 
-    PeerLink of(Message request) {
-        return Heartbeats.isHeartbeat(request) ? heartbeats : calls;
+    void call(Message request, InvokeCallback callback, long timeoutMillis)
+            throws RemotingException {
+        if (Heartbeats.isHeartbeat(request)) {
+            HeartbeatCall.send(heartbeats, request, callback, timeoutMillis);
+        } else {
+            calls.call(request, callback, timeoutMillis);
+        }
     }
 
     void close() {

@@ -7,12 +7,17 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 
+import io.raftlock.server.raft.engine.NodeInternals;
+
 import java.util.concurrent.Executor;
 
 /**
  * Passes vote requests to the engine, and denies the pre-votes that could lead to a split vote.
  * That is decided after the engine has answered, as this node may have requested pre-votes itself
  * meanwhile.
+ *
+ * <p>A leader denies all pre-votes. The engine's grants them early in its term and while a follower
+ * is slow to answer: with three nodes, one follower's false alarm would then depose it.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {
@@ -39,8 +44,12 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         @Override
         public void sendResponse(Object response) {
             boolean isGrant = response instanceof RequestVoteResponse vote && vote.getGranted();
-            boolean isTie = isGrant && !ties.mayGrant(request);
-            context.sendResponse(isTie ? denial() : response);
+            boolean isDenied = isGrant && (leads() || !ties.mayGrant(request));
+            context.sendResponse(isDenied ? denial() : response);
+        }
+
+        private boolean leads() {
+            return NodeInternals.leads(request.getGroupId(), request.getPeerId());
         }
 
         /** Carries the candidate's own term, so that it changes nothing there. */

@@ -84,6 +84,12 @@ public final class TestGroup implements AutoCloseable {
     /** Additional delay of each message between nodes. */
     volatile Duration delay = Duration.ZERO;
 
+    /** Loses further messages between nodes. */
+    volatile LinkFaults faults = LinkFaults.NONE;
+
+    /** For the nodes that are started from now on. */
+    volatile TransportSecurity security = TransportSecurity.PLAIN;
+
     /** Nodes that are in nobody's configuration but their own: they have to be added. */
     final Set<String> spares = ConcurrentHashMap.newKeySet();
 
@@ -200,7 +206,7 @@ public final class TestGroup implements AutoCloseable {
                         .filter(member -> !spares.contains(member.id()) || member.id().equals(id))
                         .toList(),
                 new GroupSettings.Storage(data(id), LOW_BYTES),
-                new GroupSettings.Network("", TransportSecurity.PLAIN, this::fate),
+                new GroupSettings.Network("", security, this::fate),
                 tuning,
                 true);
     }
@@ -230,7 +236,8 @@ public final class TestGroup implements AutoCloseable {
 
     private LinkFaults.Fate fate(Endpoint from, Endpoint to, RaftMessage message) {
         boolean isCut =
-                isolated.contains(from.toString())
+                faults.fateOf(from, to, message).lost()
+                        || isolated.contains(from.toString())
                         || isolated.contains(to.toString())
                         || side.contains(from.toString()) != side.contains(to.toString());
         return isCut ? LinkFaults.Fate.LOST : LinkFaults.Fate.delayed(delay);

@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 class NettyRpcClientTest {
@@ -285,10 +286,37 @@ class NettyRpcClientTest {
         servers.get(0).closeConnections();
 
         for (var call : List.of(append, file)) {
-            assertThat(get(call).failure).isExactlyInstanceOf(RemotingException.class);
+            assertThat(get(call).failure).isInstanceOf(ConnectionLostException.class);
             assertThat(get(call).thread).isEqualTo("given");
         }
         assertNothingIsOnItsWay(peer);
+    }
+
+    @Test
+    void aHeartbeatThatIsLostWithItsConnectionIsSentAgain() throws Exception {
+        Endpoint peer = listen(resetting(HeartbeatCall.MAX_SENDS - 1));
+
+        assertThat(get(call(peer, HEARTBEAT, 60_000)).result).isEqualTo(APPENDED);
+    }
+
+    @Test
+    void aHeartbeatIsNotSentAgainForEver() throws Exception {
+        Endpoint peer = listen(resetting(HeartbeatCall.MAX_SENDS));
+
+        assertThat(get(call(peer, HEARTBEAT, 60_000)).failure)
+                .isInstanceOf(ConnectionLostException.class);
+    }
+
+    @Test
+    void theEngineMayCallAPeerAfterAResetButNotAfterARefusal() throws Exception {
+        Endpoint peer = listen(answering());
+        client.invokeSync(peer, GET_FILE, 60_000);
+        servers.get(0).shutdown();
+        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer));
+
+        assertThat(client.checkConnection(peer, true)).isTrue();
+
+        TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer, true));
     }
 
     @Test
@@ -530,6 +558,21 @@ class NettyRpcClientTest {
         return List.of(
                 Answering.inline(AppendEntriesRequest.class, (c, r) -> c.sendResponse(APPENDED)),
                 Answering.inline(GetFileRequest.class, (c, r) -> c.sendResponse(FILE)));
+    }
+
+    /** Closes the connections of the first append requests, and answers the others. */
+    private static List<Answering<?>> resetting(int times) {
+        AtomicInteger left = new AtomicInteger(times);
+        return List.of(
+                Answering.inline(
+                        AppendEntriesRequest.class,
+                        (context, request) -> {
+                            if (left.getAndDecrement() > 0) {
+                                context.getConnection().close();
+                            } else {
+                                context.sendResponse(APPENDED);
+                            }
+                        }));
     }
 
     private static List<Answering<?>> silent() {

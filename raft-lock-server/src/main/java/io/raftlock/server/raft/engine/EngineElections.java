@@ -1,0 +1,119 @@
+package io.raftlock.server.raft.engine;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Utils;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * Lets a JRaft node's election timeouts end early. The engine has no API for that: its {@code
+ * TimeoutNow} skips the pre-vote. Nothing here does more than the engine's own timers would do
+ * later. For any thread that may block.
+ */
+public final class EngineElections implements ElectionControl {
+    private final Node node;
+    private final Lock writeLock;
+    private final Field term;
+    private final Field lastLeaderTimestamp;
+    private final Method handleElectionTimeout;
+    private final Method handleVoteTimeout;
+
+    /**
+     * Looks up the engine's private members.
+     *
+     * @throws IllegalStateException if this version of the engine lacks one
+     */
+    public EngineElections(Node node) {
+        this.node = node;
+        try {
+            writeLock = (Lock) open(NodeImpl.class.getDeclaredField("writeLock")).get(node);
+            term = open(NodeImpl.class.getDeclaredField("currTerm"));
+            lastLeaderTimestamp = open(NodeImpl.class.getDeclaredField("lastLeaderTimestamp"));
+            handleElectionTimeout = open(NodeImpl.class.getDeclaredMethod("handleElectionTimeout"));
+            handleVoteTimeout = open(NodeImpl.class.getDeclaredMethod("handleVoteTimeout"));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of JRaft is not supported", e);
+        }
+    }
+
+    private static <T extends AccessibleObject> T open(T member) {
+        member.setAccessible(true);
+        return member;
+    }
+
+    @Override
+    public long term() {
+        return locked(() -> term.getLong(node));
+    }
+
+    @Override
+    public List<PeerId> voters() {
+        return NodeInternals.voters(node);
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return locked(
+                () ->
+                        node.getLeaderId() != null
+                                && (node.getNodeState() != State.STATE_FOLLOWER
+                                        || lastLeaderTimestamp.getLong(node) > expiredMillis()));
+    }
+
+    @Override
+    public boolean expireLeader(PeerId leader) {
+        return locked(() -> leader.equals(node.getLeaderId()) && expire());
+    }
+
+    @Override
+    public void requestPreVotes() {
+        call(() -> handleElectionTimeout.invoke(node));
+    }
+
+    @Override
+    public void abandonVote() {
+        boolean isFollower = locked(() -> node.getLeaderId() == null && expire());
+        call(() -> (isFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
+    }
+
+    private boolean expire() throws IllegalAccessException {
+        if (node.getNodeState() != State.STATE_FOLLOWER) {
+            return false;
+        }
+        lastLeaderTimestamp.setLong(node, expiredMillis());
+        return true;
+    }
+
+    /** Returns the newest timestamp at which the election timeout is over. */
+    private long expiredMillis() {
+        return Utils.monotonicMs() - node.getOptions().getElectionTimeoutMs();
+    }
+
+    private interface Access<T> {
+        T run() throws ReflectiveOperationException;
+    }
+
+    private <T> T locked(Access<T> access) {
+        writeLock.lock();
+        try {
+            return call(access);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    private static <T> T call(Access<T> access) {
+        try {
+            return access.run();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the engine failed in an election", e);
+        }
+    }
+}

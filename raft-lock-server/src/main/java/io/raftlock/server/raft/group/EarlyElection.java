@@ -1,0 +1,140 @@
+package io.raftlock.server.raft.group;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+
+import io.raftlock.server.raft.engine.ElectionControl;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a leader whose process has ended, without waiting for the election timeout. Owned by the
+ * thread of its scheduler.
+ *
+ * <p>The survivors notice at nearly the same moment. Each grants pre-votes at once, and requests
+ * them in the order of their addresses, which avoids most split votes. A request can come before
+ * the others have noticed, so it is repeated at growing intervals. After an election timeout the
+ * engine's own timers take over.
+ */
+final class EarlyElection {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
+
+    /** Between the first requests of two survivors: about as long as a pre-vote takes. */
+    static final long STAGGER_MILLIS = 15;
+
+    private static final long FIRST_RETRY_MILLIS = 20;
+
+    /**
+     * A vote without a winner after this long counts as split. Doubles each time, for slow disks.
+     */
+    static final long VOTE_MILLIS = 300;
+
+    /**
+     * Alarms in one term after which the leader is taken to be alive behind a firewall. One is too
+     * few: a crashed leader's last request may be read after the alarm, and cancel it.
+     */
+    static final int MAX_ALARMS = 3;
+
+    /** For how long further alarms of that term are ignored. */
+    static final long HOLD_OFF_MILLIS = 10_000;
+
+    private final PeerId self;
+    private final ElectionControl engine;
+    private final long timeoutMillis;
+    private final Scheduler scheduler;
+    private @Nullable Campaign latest;
+    private int alarms;
+
+    /** A thread and its clock. */
+    interface Scheduler {
+        long nowMillis();
+
+        void schedule(Runnable task, long delayMillis);
+    }
+
+    /**
+     * @param timeoutMillis the election timeout
+     */
+    EarlyElection(PeerId self, ElectionControl engine, long timeoutMillis, Scheduler scheduler) {
+        this.self = self;
+        this.engine = engine;
+        this.timeoutMillis = timeoutMillis;
+        this.scheduler = scheduler;
+    }
+
+    /** That node, which leads or once led, seems to have crashed. */
+    void crashed(PeerId node) {
+        long term = engine.term();
+        boolean isRepeated =
+                latest != null
+                        && latest.firstTerm == term
+                        && scheduler.nowMillis() - latest.startMillis < HOLD_OFF_MILLIS;
+        alarms = isRepeated ? alarms + 1 : 1;
+        if (alarms > MAX_ALARMS || !engine.expireLeader(node)) {
+            return;
+        }
+        LOG.info(
+                "The leader at {} has closed its connections and refuses new ones",
+                node.getEndpoint());
+        int rank =
+                engine.voters().stream()
+                        .filter(voter -> !voter.equals(node))
+                        .map(PeerId::toString)
+                        .sorted()
+                        .toList()
+                        .indexOf(self.toString());
+        latest = new Campaign(term, rank * STAGGER_MILLIS);
+        if (rank >= 0) {
+            scheduler.schedule(latest, latest.staggerMillis);
+        }
+    }
+
+    /** The attempts to replace one leader. */
+    private final class Campaign implements Runnable {
+        private final long firstTerm;
+        private final long staggerMillis;
+        private final long startMillis = scheduler.nowMillis();
+        private long term;
+        private long retryMillis = FIRST_RETRY_MILLIS;
+        private long voteMillis = VOTE_MILLIS;
+        private boolean isVoting;
+
+        Campaign(long term, long staggerMillis) {
+            this.firstTerm = term;
+            this.term = term;
+            this.staggerMillis = staggerMillis;
+        }
+
+        @Override
+        public void run() {
+            if (latest != this || scheduler.nowMillis() - startMillis >= timeoutMillis) {
+                return;
+            }
+            long current = engine.term();
+            if (current != term) {
+                // A vote is under way, which another pre-vote would disturb.
+                term = current;
+                isVoting = true;
+                scheduler.schedule(this, voteMillis + staggerMillis);
+                voteMillis *= 2;
+                return;
+            }
+            if (!engine.hasLeader()) {
+                stand();
+            }
+            // Also if there is a leader: a slow survivor may yet depose it without winning.
+            scheduler.schedule(this, retryMillis);
+            retryMillis += retryMillis / 2;
+        }
+
+        private void stand() {
+            if (isVoting) {
+                isVoting = false;
+                engine.abandonVote();
+            } else {
+                engine.requestPreVotes();
+            }
+        }
+    }
+}

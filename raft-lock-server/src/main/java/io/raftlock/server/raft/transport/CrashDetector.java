@@ -1,0 +1,143 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.raftlock.server.wire.Sockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.ConnectException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Detects that a leader's process has ended: all connections on which it sent append requests are
+ * closed, and its host refuses a new one. Neither is enough alone, as a firewall can cause each.
+ * Owned by its event loop, which serves no peer.
+ *
+ * <p>A probe is a TCP connect without a handshake. A process that is ending may still accept one,
+ * so probes are repeated a few times, until the leader is heard again.
+ */
+public final class CrashDetector implements AutoCloseable {
+    static final int MAX_PROBES = 8;
+    private static final long FIRST_PAUSE_MILLIS = 5;
+    private static final int CONNECT_TIMEOUT_MILLIS = 250;
+
+    private final Endpoint self;
+    private final LinkFaults faults;
+    private final EventLoop loop = Sockets.loops(1, "raft-probe").next();
+    private final Consumer<PeerId> onCrash;
+    private final Bootstrap probes;
+
+    /** The nodes that have a connection or are being probed. */
+    private final Map<PeerId, Watch> watches = new HashMap<>();
+
+    /** A node from its first connection until the last one has closed and the probes are over. */
+    private static final class Watch {
+        private int connections;
+    }
+
+    /**
+     * Creates a detector, which must be closed.
+     *
+     * @param onCrash runs on the loop and must not block; also called for a node that no longer
+     *     leads
+     */
+    public CrashDetector(TransportSettings settings, Consumer<PeerId> onCrash) {
+        this.self = settings.self();
+        this.faults = settings.faults();
+        this.onCrash = onCrash;
+        probes =
+                Sockets.client()
+                        .group(loop)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                        .handler(
+                                new ChannelInitializer<Channel>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {}
+                                });
+    }
+
+    /** Must be called for the first append request on each connection. Any thread. */
+    void watch(String sender, Channel connection) {
+        PeerId leader = new PeerId();
+        if (leader.parse(sender)) {
+            after(0, () -> opened(leader));
+            connection.closeFuture().addListener(done -> after(0, () -> closed(leader)));
+        }
+    }
+
+    private void opened(PeerId leader) {
+        Watch watch = watches.get(leader);
+        if (watch == null || watch.connections == 0) {
+            watch = new Watch();
+            watches.put(leader, watch);
+        }
+        watch.connections++;
+    }
+
+    private void closed(PeerId leader) {
+        Watch watch = watches.get(leader);
+        if (watch != null && --watch.connections == 0) {
+            probe(leader, watch, 1);
+        }
+    }
+
+    private void probe(PeerId leader, Watch watch, int number) {
+        if (watches.get(leader) != watch) {
+            return;
+        }
+        if (number > MAX_PROBES || !new Link(self, leader.getEndpoint(), faults).isOpen()) {
+            watches.remove(leader);
+            return;
+        }
+        ChannelFuture connect = probes.connect(leader.getIp(), leader.getPort());
+        connect.addListener(
+                done -> {
+                    Sockets.close(connect.channel());
+                    if (!isRefusal(done.cause())) {
+                        long pauseMillis = FIRST_PAUSE_MILLIS << (number - 1);
+                        after(pauseMillis, () -> probe(leader, watch, number + 1));
+                    } else if (watches.remove(leader, watch)) {
+                        onCrash.accept(leader);
+                    }
+                });
+    }
+
+    /**
+     * Goes by the type, as the message depends on the locale. The system's own connect timeout has
+     * the same type, but is far longer than that of a probe.
+     */
+    static boolean isRefusal(@Nullable Throwable failure) {
+        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
+    }
+
+    @Override
+    public void close() {
+        Future<?> unused = Sockets.stop(loop.parent());
+    }
+
+    private void after(long millis, Runnable step) {
+        try {
+            if (millis == 0) {
+                loop.execute(step);
+            } else {
+                Future<?> unused = loop.schedule(step, millis, TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException stopped) {
+            // This node is stopping, and needs no leader any more.
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.google.protobuf.Message;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A heartbeat that is sent again if it is lost with its connection. The engine would wait for the
+ * next one, and steps down after four without an answer: resets alone could depose a leader. To the
+ * engine, a repeated heartbeat is one that was delayed.
+ */
+final class HeartbeatCall implements InvokeCallback {
+    static final int MAX_SENDS = 3;
+
+    private final PeerLink link;
+    private final Message heartbeat;
+    private final InvokeCallback callback;
+    private final long dueNanos;
+    private final int sends;
+
+    private HeartbeatCall(
+            PeerLink link, Message heartbeat, InvokeCallback callback, long dueNanos, int sends) {
+        this.link = link;
+        this.heartbeat = heartbeat;
+        this.callback = callback;
+        this.dueNanos = dueNanos;
+        this.sends = sends;
+    }
+
+    static void send(PeerLink link, Message heartbeat, InvokeCallback callback, long timeoutMillis)
+            throws RemotingException {
+        long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        link.call(
+                heartbeat,
+                new HeartbeatCall(link, heartbeat, callback, dueNanos, 1),
+                timeoutMillis);
+    }
+
+    @Override
+    public void complete(@Nullable Object answer, @Nullable Throwable failure) {
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
+        if (!(failure instanceof ConnectionLostException)
+                || sends == MAX_SENDS
+                || leftMillis <= 0
+                || !link.canReconnect()) {
+            callback.complete(answer, failure);
+            return;
+        }
+        try {
+            link.call(
+                    heartbeat,
+                    new HeartbeatCall(link, heartbeat, callback, dueNanos, sends + 1),
+                    leftMillis);
+        } catch (RemotingException notSent) {
+            callback.complete(null, notSent);
+        }
+    }
+
+    @Override
+    public @Nullable Executor executor() {
+        return callback.executor();
+    }
+}
