@@ -38,9 +38,12 @@ class ClientConfiguration {
         customizers.orderedStream().forEach(each -> each.customize(builder));
         try {
             return builder.build();
-        } catch (IllegalArgumentException unusableFile) {
-            throw new InvalidSecurityException(
-                    "raft-lock.tls: " + unusableFile.getMessage(), unusableFile);
+        } catch (IllegalArgumentException refused) {
+            if (!properties.tls().isUsed()) {
+                // A customizer has set what the builder refuses.
+                throw refused;
+            }
+            throw new InvalidSecurityException("raft-lock.tls: " + refused.getMessage(), refused);
         } catch (IllegalStateException noEndpoints) {
             throw RaftLockProperties.invalid(
                     "endpoints",

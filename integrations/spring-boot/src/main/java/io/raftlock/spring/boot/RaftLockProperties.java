@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  * @param whenUnavailable What acquires do while the cluster does not answer.
  * @param cacheFor How long a released lock stays with this program, which then takes it again
  *     without a request. Zero turns that off.
+ * @param localHandOff How threads of this program pass cached locks to each other.
+ * @param asyncRelease Whether releases return without waiting for the cluster.
  * @param tls How connections are encrypted.
  * @param credentials As which user of the cluster this program asks.
  */
@@ -41,8 +43,33 @@ record RaftLockProperties(
         @Nullable String clientName,
         @DefaultValue("wait") UnavailablePolicy whenUnavailable,
         @DefaultValue("0s") Duration cacheFor,
+        @DefaultValue LocalHandOff localHandOff,
+        @DefaultValue("false") boolean asyncRelease,
         @DefaultValue Tls tls,
         @DefaultValue Login credentials) {
+
+    /**
+     * Limits of local hand-off, which needs raft-lock.cache-for.
+     *
+     * @param maxTurns How often a lock is passed on within this program while another one waits for
+     *     it. Zero turns local hand-off off.
+     * @param maxTime For how long it is. Required with max-turns.
+     */
+    record LocalHandOff(@DefaultValue("0") int maxTurns, @DefaultValue("0s") Duration maxTime) {
+
+        void applyTo(RaftLockClient.Builder builder, Duration cacheFor) {
+            if (maxTurns > 0 && cacheFor.isZero()) {
+                throw invalid(
+                        "local-hand-off.max-turns",
+                        maxTurns,
+                        "local hand-off works only for cached locks: set raft-lock.cache-for as well");
+            }
+            if (maxTurns < 0) {
+                throw invalid("local-hand-off.max-turns", maxTurns, "it must not be negative");
+            }
+            set("local-hand-off.max-time", maxTime, time -> builder.localHandOff(maxTurns, time));
+        }
+    }
 
     /**
      * Settings of TLS. Files that change are read again.
@@ -134,6 +161,8 @@ record RaftLockProperties(
         set("client-name", clientName == null ? applicationName : clientName, builder::clientName);
         set("when-unavailable", whenUnavailable, builder::whenUnavailable);
         set("cache-for", cacheFor, builder::cacheFor);
+        localHandOff.applyTo(builder, cacheFor);
+        builder.asyncRelease(asyncRelease);
         if (tls.isUsed()) {
             builder.tls(tls.options());
         }

@@ -3,9 +3,11 @@ package io.raftlock.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockInfo;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.SessionState;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,6 +21,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** What the properties make of the client. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -62,6 +68,44 @@ class ClientPropertiesTest {
                                         .isEqualTo("mine"));
     }
 
+    @Test
+    void releasesNeedNotWait() {
+        runner.withPropertyValues("raft-lock.async-release=true")
+                .run(
+                        context -> {
+                            RaftLockClient client = context.getBean(RaftLockClient.class);
+                            LockGrant grant = client.lock("async").acquire();
+                            List<SessionState> afterwards = new ArrayList<>();
+                            TestNode.stopUntil(
+                                    () -> {
+                                        grant.close();
+                                        return afterwards.add(client.sessionState());
+                                    });
+                            // A release that waits would have ended with the session.
+                            assertThat(afterwards).doesNotContain(SessionState.LOST);
+                        });
+    }
+
+    @Test
+    void aCachedLockIsHandedOffLocally() {
+        runner.withPropertyValues(
+                        "raft-lock.cache-for=1m",
+                        "raft-lock.local-hand-off.max-turns=16",
+                        "raft-lock.local-hand-off.max-time=50ms")
+                .run(
+                        context -> {
+                            DistributedLock lock =
+                                    context.getBean(RaftLockClient.class).lock("hot");
+                            LockGrant first = lock.acquire();
+                            CompletableFuture<LockGrant> second = lock.acquireAsync();
+                            // It follows the acquire on the client's thread.
+                            context.getBean(RaftLockClient.class).describe("hot");
+                            first.release();
+                            assertThat(second.join().token().logIndex())
+                                    .isEqualTo(first.token().logIndex());
+                        });
+    }
+
     private static String nameOf(RaftLockClient client) {
         try (LockGrant grant = client.lock("who").acquire()) {
             return client.describe(grant.lockName()).map(LockInfo::clientName).orElseThrow();
@@ -86,6 +130,9 @@ class ClientPropertiesTest {
                 "raft-lock.when-unavailable=local | is for single acquires",
                 "raft-lock.when-unavailable=panic | panic",
                 "raft-lock.cache-for=-1s | cacheFor",
+                "raft-lock.local-hand-off.max-turns=16 | set raft-lock.cache-for as well",
+                "raft-lock.local-hand-off.max-turns=-1 | must not be negative",
+                "raft-lock.local-hand-off.max-time=-1s | maxTime of localHandOff must be positive",
                 "raft-lock.tls.authority=no.pem | raft-lock.tls: no.pem does not exist",
                 "raft-lock.tls.store=no.p12 | raft-lock.tls: no.p12 does not exist",
                 "raft-lock.tls.certificate=billing.pem | but raft-lock.tls.key is not",
