@@ -520,7 +520,6 @@
                 <d>io.netty:*</d>
                 <d>net.jqwik:jqwik</d>
                 <d>org.jctools:jctools-core</d>
-                <d>org.apache.zookeeper:zookeeper</d>
                 <d>org.junit.jupiter:junit-jupiter</d>
                 <d>org.xerial.snappy:snappy-java</d>
               </ignoredUnusedDeclaredDependencies>

@@ -10,6 +10,7 @@
   <!-- Clients print a stack trace for each connection that breaks, and here servers are killed. -->
   <logger name="org.apache.zookeeper" level="ERROR"/>
   <logger name="org.apache.curator" level="ERROR"/>
+  <logger name="io.etcd" level="ERROR"/>
   <!-- ZooKeeper's servers, whose output is in a file of their own. -->
   <logger name="org.apache.zookeeper.server" level="WARN"/>
   <root level="WARN">

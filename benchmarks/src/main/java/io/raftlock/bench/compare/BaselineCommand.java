@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** The {@code bench-against} command. */
@@ -108,6 +109,7 @@ public final class BaselineCommand implements Callable<Integer> {
                         List.of(system),
                         cells,
                         turns.repeats(),
+                        Map.of(),
                         turns.heat(),
                         WARM_UP,
                         turns.measure(),
@@ -121,7 +123,10 @@ public final class BaselineCommand implements Callable<Integer> {
         for (int pair = 0; pair < turns.repeats(); pair++) {
             for (int build : List.of(pair % 2, 1 - pair % 2)) {
                 (build == 0 ? baseline : current)
-                        .add(builds.get(build).measure(cell).cyclesPerSecond());
+                        .add(
+                                builds.get(build)
+                                        .measure(PeerSystem.RAFT_LOCK, cell)
+                                        .cyclesPerSecond());
             }
             System.out.printf(
                     "  %s, %d of %d pairs: %s%n",

@@ -5,6 +5,7 @@ import io.raftlock.bench.load.Cell.Mode;
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.bench.plot.Chart;
 import io.raftlock.bench.server.Recipes;
+import io.raftlock.bench.server.Setup;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,8 +21,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
@@ -33,7 +36,7 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true,
         description = {
             "Starts raft-lock and each other system that is there on this machine, puts the same"
-                    + " loads on them in turn and repeatedly, and writes tables of medians"
+                    + " loads on them in turn and repeatedly, and writes versions, settings and medians"
                     + " (results.md), all figures (rows.csv) and a plot (rates.svg).",
             "Redis and etcd are taken from the PATH (apt-get install redis-server etcd-server);"
                     + " a system that is missing is named and left out.",
@@ -54,7 +57,6 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--cells",
             split = ",",
             paramLabel = "CELL",
-            converter = CellConverter.class,
             defaultValue =
                     "blocking:1,blocking:16,blocking:64,blocking:256,renew:16,procs:8,async:256,async:2048,hot:16,hot:256,open:64@100,open:64@500,open:64@2000",
             description =
@@ -73,12 +75,20 @@ public final class BenchCommand implements Callable<Integer> {
     private int repeats = 20;
 
     @Option(
+            names = "--cell-repeats",
+            split = ",",
+            paramLabel = "CELL=N",
+            description =
+                    "other numbers of repeats for some loads, such as blocking:1=15,procs:8=1")
+    private Map<Cell, Integer> cellRepeats = new LinkedHashMap<>();
+
+    @Option(
             names = "--heat",
             paramLabel = "SECONDS",
             description =
-                    "load on a system before all measurements: half of the time 64 blocking callers, half"
-                            + " of it 256 asynchronous ones, or 256 blocking ones of a client that"
-                            + " is not asynchronous (default: ${DEFAULT-VALUE})")
+                    "load on a system before all measurements, in thirds: blocking:64, async:256"
+                            + " (or blocking:256), and hot:16. Each variant of a system gets a"
+                            + " quarter of this time on top (default: ${DEFAULT-VALUE})")
     private int heatSeconds = 50;
 
     @Option(
@@ -130,12 +140,19 @@ public final class BenchCommand implements Callable<Integer> {
     public static void main(String[] arguments) {
         System.exit(
                 new CommandLine(new BenchCommand())
+                        .registerConverter(Cell.class, new CellConverter())
                         .setCaseInsensitiveEnumValuesAllowed(true)
                         .execute(arguments));
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (!cells.containsAll(cellRepeats.keySet())) {
+            System.err.printf(
+                    "bench: --cell-repeats names %s, expected some of %s%n",
+                    cellRepeats.keySet(), cells);
+            return CommandLine.ExitCode.USAGE;
+        }
         List<PeerSystem> there = new ArrayList<>();
         for (PeerSystem system : systems) {
             Optional<String> missing = Recipes.missing(system);
@@ -151,13 +168,16 @@ public final class BenchCommand implements Callable<Integer> {
                         there,
                         cells,
                         repeats,
+                        cellRepeats,
                         Duration.ofSeconds(heatSeconds),
                         Duration.ofMillis(warmUpMillis),
                         Duration.ofMillis(measureMillis),
                         clientCount);
-        Figures figures = new Comparison(settings, own, System.out).run();
+        Comparison comparison = new Comparison(settings, own, System.out);
+        Figures figures = comparison.run();
         Path results = own.resolve("results.md");
-        String tables = new Markdown(figures, there, cells).text();
+        String tables =
+                Setup.section(comparison.setups()) + new Markdown(figures, there, cells).text();
         Files.writeString(results, tables);
         Files.writeString(
                 own.resolve("rates.svg"),
@@ -190,7 +210,7 @@ public final class BenchCommand implements Callable<Integer> {
                                         new Chart.Row(
                                                 system.label(),
                                                 List.of(value),
-                                                system == PeerSystem.RAFT_LOCK)));
+                                                system.base() == PeerSystem.RAFT_LOCK)));
             }
             if (cell.mode() != Mode.OPEN) {
                 groups.add(

@@ -2,8 +2,11 @@ package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.load.LoadProcess;
 import io.raftlock.bench.load.LoadRun;
 import io.raftlock.bench.load.MeasurementText;
+import io.raftlock.bench.load.OneLine;
+import io.raftlock.bench.load.Parent;
 import io.raftlock.bench.peer.Peer;
 import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.bench.peer.PeerSystem;

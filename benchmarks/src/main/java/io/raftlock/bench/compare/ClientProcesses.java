@@ -2,6 +2,7 @@ package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.load.LoadProcess;
 import io.raftlock.bench.load.Meter.Measurement;
 import io.raftlock.bench.peer.PeerSystem;
 
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The callers of one cell, each a {@link ClientProcess}. They are warmed up together and measured
@@ -66,12 +68,13 @@ final class ClientProcesses {
     private LoadProcess start(int number, Duration measured) throws IOException {
         return LoadProcess.start(
                 "client process " + number,
-                "256m",
+                Stream.concat(Stream.of("-Xmx256m"), system.jvmOptions().stream()).toList(),
                 ClientProcess.class,
                 List.of(
                         "--system=" + system,
                         "--endpoints=" + String.join(",", endpoints),
                         "--number=" + number,
-                        "--measure-millis=" + measured.toMillis()));
+                        "--measure-millis=" + measured.toMillis()),
+                List.of());
     }
 }

@@ -2,7 +2,9 @@ package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.Meter.Measurement;
+import io.raftlock.bench.load.OneLine;
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.server.Setup;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,6 +41,7 @@ final class Comparison {
     private final List<Row> rows = new ArrayList<>();
     private final Map<Part, Measurement> pooled = new LinkedHashMap<>();
     private final List<Missing> missing = new ArrayList<>();
+    private final Map<PeerSystem, Setup> setups = new EnumMap<>(PeerSystem.class);
     private int starts;
 
     private record Part(PeerSystem system, Cell cell) {}
@@ -46,6 +49,7 @@ final class Comparison {
     /**
      * How long and how often.
      *
+     * @param cellRepeats for the cells that differ from {@code repeats}
      * @param heat load before the first cell of a system, for compilers and caches
      * @param warmUp load before each measurement
      * @param clients with a session and connections each, that the callers are spread over
@@ -54,6 +58,7 @@ final class Comparison {
             List<PeerSystem> systems,
             List<Cell> cells,
             int repeats,
+            Map<Cell, Integer> cellRepeats,
             Duration heat,
             Duration warmUp,
             Duration measure,
@@ -61,6 +66,20 @@ final class Comparison {
         Settings {
             systems = List.copyOf(systems);
             cells = List.copyOf(cells);
+            cellRepeats = Map.copyOf(cellRepeats);
+        }
+
+        int repeatsOf(Cell cell) {
+            return cellRepeats.getOrDefault(
+                    cell,
+                    cell.mode() == Cell.Mode.PROCS
+                            ? Math.min(repeats, MOST_REPEATS_OF_PROCESSES)
+                            : repeats);
+        }
+
+        /** Returns those of the systems that are this one or its variants. */
+        List<PeerSystem> sharingServersOf(PeerSystem base) {
+            return systems.stream().filter(each -> each.base() == base).toList();
         }
     }
 
@@ -83,14 +102,13 @@ final class Comparison {
     Figures run() throws IOException {
         Files.writeString(csv, Row.csvHead() + "\n");
         try {
-            for (PeerSystem system : settings.systems()) {
-                start(system);
-            }
+            settings.systems().stream().map(PeerSystem::base).distinct().forEach(this::start);
+            int repeats = settings.cells().stream().mapToInt(settings::repeatsOf).max().orElse(0);
             List<PeerSystem> turn = new ArrayList<>(settings.systems());
             Random order = new Random(ORDER_SEED);
-            for (int repeat = 1; repeat <= settings.repeats(); repeat++) {
+            for (int repeat = 1; repeat <= repeats; repeat++) {
                 for (Cell cell : cells(repeat)) {
-                    out.printf("repeat %d of %d, %s%n", repeat, settings.repeats(), cell);
+                    out.printf("repeat %d of %d, %s%n", repeat, settings.repeatsOf(cell), cell);
                     Collections.shuffle(turn, order);
                     for (PeerSystem system : turn) {
                         if (can(system, cell)) {
@@ -107,33 +125,35 @@ final class Comparison {
         }
     }
 
+    /** Returns the versions and settings of the systems that have started. */
+    List<Setup> setups() {
+        return List.copyOf(setups.values());
+    }
+
     private List<Cell> cells(int repeat) {
         return settings.cells().stream()
-                .filter(
-                        cell ->
-                                cell.mode() != Cell.Mode.PROCS
-                                        || repeat <= MOST_REPEATS_OF_PROCESSES)
+                .filter(cell -> repeat <= settings.repeatsOf(cell))
                 .toList();
     }
 
     private void measure(PeerSystem system, int repeat, Cell cell) throws IOException {
-        SystemUnderLoad one = running.get(system);
+        SystemUnderLoad one = running.get(system.base());
         if (one == null) {
-            miss(system, repeat, cell, givenUp.getOrDefault(system, "it does not run"));
+            miss(system, repeat, cell, givenUp.getOrDefault(system.base(), "it does not run"));
             return;
         }
         Measurement measured;
         try {
-            measured = one.measure(cell);
+            measured = one.measure(system, cell);
         } catch (IOException | IllegalStateException e) {
             miss(system, repeat, cell, OneLine.of(e));
-            stop(system);
-            start(system);
+            stop(system.base());
+            start(system.base());
             return;
         }
         Row row = Row.of(system, repeat, cell, measured);
         out.printf(
-                "  %-22s %,9.0f %s/s%n", system.label(), row.cyclesPerSecond(), cell.mode().unit());
+                "  %-34s %,9.0f %s/s%n", system.label(), row.cyclesPerSecond(), cell.mode().unit());
         rows.add(row);
         pooled.merge(
                 new Part(system, cell),
@@ -159,7 +179,10 @@ final class Comparison {
         starts++;
         try {
             Path own = folder.resolve("%s-%d".formatted(system, starts));
-            running.put(system, SystemUnderLoad.start(system, own, settings));
+            SystemUnderLoad started = SystemUnderLoad.start(system, own, settings);
+            running.put(system, started);
+            settings.sharingServersOf(system)
+                    .forEach(each -> setups.put(each, started.setup(each)));
         } catch (IOException | IllegalStateException e) {
             String reason = "it did not start: " + OneLine.of(e);
             out.printf("  %s%n", reason);
@@ -175,17 +198,21 @@ final class Comparison {
     }
 
     private void miss(PeerSystem system, int repeat, Cell cell, String reason) {
-        out.printf("  %-22s no figure: %s%n", system.label(), reason);
+        out.printf("  %-34s no figure: %s%n", system.label(), reason);
         missing.add(new Missing(system, repeat, cell, reason));
     }
 
-    /** Whether the system's client has calls for what the cell is about. */
+    /**
+     * Whether the system is measured with that load. A variant has only those that it is meant for.
+     */
     static boolean can(PeerSystem system, Cell cell) {
+        boolean isVariant = system != system.base();
         return switch (cell.mode()) {
-            case ASYNC -> system.isAsync() && system != PeerSystem.REDISSON_FAIR;
-            case RENEW -> system.canRenew() && system != PeerSystem.REDISSON_FAIR;
+            case ASYNC -> system.isAsync();
+            case RENEW -> system.canRenew();
             case HOT -> true;
-            case BLOCKING, OPEN, PROCS -> system != PeerSystem.REDISSON_FAIR;
+            case BLOCKING -> !isVariant || system == PeerSystem.RAFT_LOCK_ASYNC_RELEASE;
+            case OPEN, PROCS -> !isVariant;
         };
     }
 }

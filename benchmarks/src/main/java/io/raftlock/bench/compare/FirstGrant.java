@@ -1,6 +1,7 @@
 package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.load.OneLine;
 import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;

@@ -8,8 +8,10 @@ import io.raftlock.bench.peer.PeerSystem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Tables of median rates and of times, with a row for each system, and what is missing in them. */
 final class Markdown {
@@ -55,7 +57,10 @@ final class Markdown {
                 text,
                 "Acquire in ms, a process for each caller: median / 99 %",
                 times(Mode.PROCS, each -> each.acquire().p50(), each -> each.acquire().p99()));
-        table(text, "Hand-offs a second, one lock", rates(Mode.HOT));
+        table(
+                text,
+                "One lock: cycles a second, and the longest wait of any thread in ms (median of the repeats / worst)",
+                Stream.concat(rates(Mode.HOT).stream(), longestWaits().stream()).toList());
         table(
                 text,
                 "Release to next owner in ms, one lock: median / 99 %",
@@ -65,6 +70,10 @@ final class Markdown {
                 "Acquire in ms from when it was due, fixed rates: median / 99.9 %",
                 times(Mode.OPEN, each -> each.acquire().p50(), each -> each.acquire().p999()));
         table(text, "Cycles a second, fixed rates", rates(Mode.OPEN));
+        table(
+                text,
+                "Opt-in: how many times the rate of each system an option reaches",
+                optInRatios());
         if (!missing.isEmpty()) {
             text.append("### Missing\n\n");
             Missing.sentences(missing).forEach(each -> text.append("- ").append(each).append('\n'));
@@ -74,7 +83,7 @@ final class Markdown {
     }
 
     /** One column of a table. */
-    private record Column(Cell cell, List<String> texts) {}
+    private record Column(String head, List<String> texts) {}
 
     private List<Column> rates(Mode mode) {
         return columns(
@@ -86,10 +95,53 @@ final class Markdown {
                     }
                     String text = String.format(Locale.ROOT, "%,.0f", rate.getAsDouble());
                     OptionalDouble ratio = medians.ratio(PeerSystem.RAFT_LOCK, system, cell);
-                    return system == PeerSystem.RAFT_LOCK || ratio.isEmpty()
+                    return system.base() == PeerSystem.RAFT_LOCK || ratio.isEmpty()
                             ? text
                             : text + factor(ratio.getAsDouble());
                 });
+    }
+
+    private List<Column> longestWaits() {
+        return cellsOf(Mode.HOT)
+                .map(cell -> column("longest wait, " + name(cell), cell, this::longestWait))
+                .toList();
+    }
+
+    private String longestWait(PeerSystem system, Cell cell) {
+        OptionalDouble median = medians.longestWaitMicros(system, cell);
+        return pooled(system, cell)
+                .filter(all -> median.isPresent())
+                .map(
+                        all ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "%,.0f / %,.0f",
+                                        median.orElseThrow() / MICROS_PER_MILLI,
+                                        all.longestWaitMicros() / MICROS_PER_MILLI))
+                .orElseGet(() -> none(system, cell));
+    }
+
+    private List<Column> optInRatios() {
+        List<Column> columns = new ArrayList<>();
+        for (PeerSystem option : systems) {
+            for (Cell cell : cells) {
+                if (option.isOptIn() && medians.rate(option, cell).isPresent()) {
+                    columns.add(
+                            column(
+                                    option.label() + ", " + cell,
+                                    cell,
+                                    (other, same) -> ratio(option, other, same)));
+                }
+            }
+        }
+        return columns;
+    }
+
+    private String ratio(PeerSystem option, PeerSystem other, Cell cell) {
+        OptionalDouble ratio = medians.ratio(option, other, cell);
+        return other.isOptIn() || ratio.isEmpty()
+                ? NOTHING
+                : String.format(Locale.ROOT, "%.2f", ratio.getAsDouble());
     }
 
     /** With two digits if one would be none. */
@@ -102,9 +154,7 @@ final class Markdown {
         return columns(
                 mode,
                 (system, cell) ->
-                        times.stream()
-                                .filter(each -> each.system() == system && each.cell().equals(cell))
-                                .map(Pooled::latencies)
+                        pooled(system, cell)
                                 .map(
                                         each ->
                                                 String.format(
@@ -113,8 +163,14 @@ final class Markdown {
                                                         low.applyAsDouble(each) / MICROS_PER_MILLI,
                                                         high.applyAsDouble(each)
                                                                 / MICROS_PER_MILLI))
-                                .findAny()
                                 .orElseGet(() -> none(system, cell)));
+    }
+
+    private Optional<Latencies> pooled(PeerSystem system, Cell cell) {
+        return times.stream()
+                .filter(each -> each.system() == system && each.cell().equals(cell))
+                .map(Pooled::latencies)
+                .findAny();
     }
 
     private String none(PeerSystem system, Cell cell) {
@@ -129,16 +185,15 @@ final class Markdown {
     }
 
     private List<Column> columns(Mode mode, Entry entry) {
-        return cells.stream()
-                .filter(cell -> cell.mode() == mode)
-                .map(
-                        cell ->
-                                new Column(
-                                        cell,
-                                        systems.stream()
-                                                .map(each -> entry.of(each, cell))
-                                                .toList()))
-                .toList();
+        return cellsOf(mode).map(cell -> column(name(cell), cell, entry)).toList();
+    }
+
+    private Stream<Cell> cellsOf(Mode mode) {
+        return cells.stream().filter(cell -> cell.mode() == mode);
+    }
+
+    private Column column(String head, Cell cell, Entry entry) {
+        return new Column(head, systems.stream().map(each -> entry.of(each, cell)).toList());
     }
 
     private void table(StringBuilder text, String title, List<Column> columns) {
@@ -146,7 +201,7 @@ final class Markdown {
             return;
         }
         List<String> head = new ArrayList<>(List.of("system"));
-        columns.forEach(column -> head.add(name(column.cell())));
+        columns.forEach(column -> head.add(column.head()));
         MarkdownTable table = new MarkdownTable(head);
         for (int i = 0; i < systems.size(); i++) {
             List<String> line = new ArrayList<>(List.of(systems.get(i).label()));

@@ -38,6 +38,13 @@ record Medians(List<Row> rows) {
                                                                         / row.cyclesPerSecond())));
     }
 
+    /**
+     * Returns the median of the longest wait of each repeat; empty if the system has no such cell.
+     */
+    OptionalDouble longestWaitMicros(PeerSystem system, Cell cell) {
+        return median(of(system, cell).mapToDouble(row -> row.latencies().longestWaitMicros()));
+    }
+
     private Stream<Row> of(PeerSystem system, Cell cell) {
         return rows.stream()
                 .filter(row -> row.system() == system)

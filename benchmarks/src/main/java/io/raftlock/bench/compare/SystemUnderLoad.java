@@ -2,14 +2,19 @@ package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.load.LoadProcess;
 import io.raftlock.bench.load.Meter.Measurement;
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.peer.Tuning;
 import io.raftlock.bench.server.Servers;
+import io.raftlock.bench.server.Setup;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The servers of one system and the program that puts load on them, which has heated both. They
@@ -19,14 +24,12 @@ final class SystemUnderLoad implements AutoCloseable {
     /** What a cell may take beside warm-up and measurement, most of it for callers to end. */
     private static final Duration SPARE = Duration.ofMinutes(1);
 
-    private final PeerSystem system;
     private final Comparison.Settings settings;
     private final Servers servers;
     private final LoadProcess worker;
 
-    private SystemUnderLoad(
-            PeerSystem system, Comparison.Settings settings, Servers servers, LoadProcess worker) {
-        this.system = system;
+    private SystemUnderLoad(Comparison.Settings settings, Servers servers, LoadProcess worker) {
+
         this.settings = settings;
         this.servers = servers;
         this.worker = worker;
@@ -56,13 +59,16 @@ final class SystemUnderLoad implements AutoCloseable {
             LoadProcess worker =
                     LoadProcess.start(
                             "the load",
-                            "1g",
+                            Stream.concat(Stream.of("-Xmx1g"), system.jvmOptions().stream())
+                                    .toList(),
                             Worker.class,
                             arguments(system, servers, settings),
                             clientJars);
-            started = new SystemUnderLoad(system, settings, servers, worker);
+            started = new SystemUnderLoad(settings, servers, worker);
             worker.awaitReady(
-                    Worker.FIRST_GRANT_BOUND.plus(settings.heat()).plus(SPARE.multipliedBy(2)));
+                    Worker.FIRST_GRANT_BOUND
+                            .plus(settings.heat().multipliedBy(2))
+                            .plus(SPARE.multipliedBy(2)));
             return started;
         } catch (IOException | RuntimeException e) {
             if (started == null) {
@@ -75,26 +81,32 @@ final class SystemUnderLoad implements AutoCloseable {
     }
 
     /**
-     * Runs one cell.
+     * Runs one cell, with the clients of this system or of one of its variants.
      *
      * @throws LoadFailure if there is no figure, or if a server has ended meanwhile: what a system
      *     did then is no figure of that system
      */
-    Measurement measure(Cell cell) throws IOException {
-        Measurement measured = cell.mode() == Cell.Mode.PROCS ? byProcesses(cell) : byWorker(cell);
+    Measurement measure(PeerSystem system, Cell cell) throws IOException {
+        Measurement measured =
+                cell.mode() == Cell.Mode.PROCS ? byProcesses(system, cell) : byWorker(system, cell);
         servers.requireAlive();
         return measured;
     }
 
-    private Measurement byWorker(Cell cell) throws IOException {
-        worker.tell(cell.toString());
+    private Measurement byWorker(PeerSystem system, Cell cell) throws IOException {
+        worker.tell(system + " " + cell);
         return worker.awaitMeasurement(SPARE.plus(settings.warmUp()).plus(settings.measure()));
     }
 
     /** They are new each time, and as cold as a system's first cell. */
-    private Measurement byProcesses(Cell cell) throws IOException {
+    private Measurement byProcesses(PeerSystem system, Cell cell) throws IOException {
         return new ClientProcesses(system, servers.endpoints(), cell)
                 .run(settings.heat().dividedBy(2).plus(settings.warmUp()), settings.measure());
+    }
+
+    /** Returns the versions and settings of this system or of one of its variants. */
+    Setup setup(PeerSystem system) {
+        return Setup.of(system, Tuning.THROUGHPUT, servers);
     }
 
     @Override
@@ -106,8 +118,13 @@ final class SystemUnderLoad implements AutoCloseable {
 
     private static List<String> arguments(
             PeerSystem system, Servers servers, Comparison.Settings settings) {
+        String systems =
+                Stream.concat(Stream.of(system), settings.sharingServersOf(system).stream())
+                        .distinct()
+                        .map(PeerSystem::name)
+                        .collect(Collectors.joining(","));
         return List.of(
-                "--system=" + system,
+                "--systems=" + systems,
                 "--endpoints=" + String.join(",", servers.endpoints()),
                 "--clients=" + settings.clients(),
                 "--heat=" + settings.heat(),

@@ -1,5 +1,7 @@
 package io.raftlock.bench.compare;
 
+import io.raftlock.bench.load.OneLine;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 

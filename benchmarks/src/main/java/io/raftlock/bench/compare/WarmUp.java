@@ -4,6 +4,7 @@ import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.Cell.Mode;
 import io.raftlock.bench.peer.PeerSystem;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -11,12 +12,23 @@ import java.util.List;
  * compilers of servers and client are still busy when the first cells are measured.
  */
 final class WarmUp {
+    private static final int VARIANT_DIVISOR = 4;
+
     private WarmUp() {}
 
-    /** Returns its two parts, which last equally long. */
+    /** Returns its parts, which last equally long. */
     static List<Cell> of(PeerSystem system) {
+        if (system != system.base()) {
+            return List.of(Cell.closed(Mode.BLOCKING, 16), Cell.closed(Mode.HOT, 16));
+        }
         return List.of(
                 Cell.closed(Mode.BLOCKING, 64),
-                Cell.closed(system.isAsync() ? Mode.ASYNC : Mode.BLOCKING, 256));
+                Cell.closed(system.isAsync() ? Mode.ASYNC : Mode.BLOCKING, 256),
+                Cell.closed(Mode.HOT, 16));
+    }
+
+    /** Returns how long it lasts. A variant comes after its base, and shares most of its code. */
+    static Duration length(PeerSystem system, Duration heat) {
+        return system == system.base() ? heat : heat.dividedBy(VARIANT_DIVISOR);
     }
 }

@@ -2,8 +2,11 @@ package io.raftlock.bench.compare;
 
 import io.raftlock.bench.load.Cell;
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.bench.load.LoadProcess;
 import io.raftlock.bench.load.LoadRun;
 import io.raftlock.bench.load.MeasurementText;
+import io.raftlock.bench.load.OneLine;
+import io.raftlock.bench.load.Parent;
 import io.raftlock.bench.peer.Peer;
 import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.bench.peer.PeerSystem;
@@ -17,13 +20,16 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /**
- * The program that puts load on one system, a process of its own for each: no system's client runs
- * in a virtual machine that another one's has warmed up or littered. It heats the system, and then
- * runs each cell that it is told, until the program that started it ends it.
+ * The program that puts load on one system and its variants, a process of its own for each: no
+ * system's client runs in a virtual machine that another one's has warmed up or littered. It heats
+ * the system, and then runs each cell that it is told, until the program that started it ends it.
  */
 @Command(name = "worker")
 public final class Worker implements Callable<Integer> {
@@ -38,8 +44,9 @@ public final class Worker implements Callable<Integer> {
 
     private final Parent parent = Parent.watch();
 
-    @Option(names = "--system", required = true)
-    private PeerSystem system = PeerSystem.RAFT_LOCK;
+    /** A system, and then its variants. */
+    @Option(names = "--systems", required = true, split = ",")
+    private List<PeerSystem> systems = List.of();
 
     @Option(names = "--endpoints", required = true, split = ",")
     private List<String> endpoints = List.of();
@@ -65,14 +72,19 @@ public final class Worker implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            List<Peer> clients = heated();
+            Map<PeerSystem, List<Peer>> clients = new EnumMap<>(PeerSystem.class);
+            for (PeerSystem system : systems) {
+                clients.put(system, heated(system));
+            }
             System.out.println(LoadProcess.READY);
             while (true) {
-                Cell cell = Cell.parse(parent.line());
+                String[] turn = parent.line().split(" ", -1);
+                List<Peer> own = Objects.requireNonNull(clients.get(PeerSystem.valueOf(turn[0])));
+                Cell cell = Cell.parse(turn[1]);
                 System.out.println(
                         LoadProcess.MEASURED
                                 + MeasurementText.of(
-                                        new LoadRun(cell, QUIET).run(clients, warmUp, measure)));
+                                        new LoadRun(cell, QUIET).run(own, warmUp, measure)));
             }
         } catch (LoadFailure e) {
             System.out.println(LoadProcess.FAILURE + OneLine.of(e));
@@ -80,19 +92,24 @@ public final class Worker implements Callable<Integer> {
         }
     }
 
-    private List<Peer> heated() throws InterruptedException {
-        FirstGrant.await(system.label(), FIRST_GRANT_BOUND, this::takeLock);
+    private List<Peer> heated(PeerSystem system) throws InterruptedException {
+        FirstGrant.await(system.label(), FIRST_GRANT_BOUND, () -> takeLock(system));
         List<Peer> clients = new ArrayList<>();
         for (int i = 1; i <= clientCount; i++) {
             clients.add(system.connect(endpoints, i));
         }
-        for (Cell part : WarmUp.of(system)) {
-            new LoadRun(part, System.err).run(clients, heat.dividedBy(2), Duration.ZERO);
+        List<Cell> parts = WarmUp.of(system);
+        for (Cell part : parts) {
+            new LoadRun(part, System.err)
+                    .run(
+                            clients,
+                            WarmUp.length(system, heat).dividedBy(parts.size()),
+                            Duration.ZERO);
         }
         return clients;
     }
 
-    private void takeLock() throws Exception {
+    private void takeLock(PeerSystem system) throws Exception {
         try (Peer peer = system.connect(endpoints, 0)) {
             PeerLock lock = peer.lock("load/first");
             lock.acquire();

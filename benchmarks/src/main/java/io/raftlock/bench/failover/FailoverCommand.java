@@ -1,16 +1,10 @@
 package io.raftlock.bench.failover;
 
-import io.raftlock.bench.peer.Peer;
-import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.bench.peer.PeerSystem;
-import io.raftlock.bench.peer.RaftLockPeer;
-import io.raftlock.bench.server.CableSite;
+import io.raftlock.bench.server.CableNetwork;
 import io.raftlock.bench.server.Leaders;
 import io.raftlock.bench.server.Recipes;
-import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
-import io.raftlock.client.LossReason;
-import io.raftlock.client.SessionListener;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,36 +15,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The {@code failover} command. */
 @Command(
         name = "failover",
         mixinStandardHelpOptions = true,
         description = {
-            "Lets leaders fail under clients that take and give back locks all the time, and writes"
-                    + " the longest time that a client was without a grant: the median and the"
-                    + " worst of all runs (results.md), all of them (rows.csv) and a plot"
-                    + " (outages.svg), for raft-lock, ZooKeeper and etcd with their defaults.",
+            "Lets the leaders of raft-lock, ZooKeeper and etcd fail in turn, under clients that"
+                    + " acquire and release locks all the time. Writes the longest time that a client"
+                    + " had no grant, with versions and settings (results.md), each run (rows.csv)"
+                    + " and a plot (outages.svg). raft-lock has its defaults; the others have"
+                    + " timeouts to match.",
             "With --members, members of raft-lock are replaced, added and removed instead (members.md).",
             "CUT runs each server in a network namespace of its own, which takes root, ip"
                     + " (apt-get install iproute2) and nsenter; without them it is left out."
         })
 public final class FailoverCommand implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final int CLIENTS = 4;
-    private static final Duration SERVICE_BOUND = Duration.ofSeconds(90);
-    private static final long STEADY_MILLIS = 3_000;
-
-    /** A server that has just been started is slow, and it may be the next one to lead. */
-    private static final long RESTARTED_MILLIS = 10_000;
-
-    private static final long PAUSE_SECONDS = 10;
-    private static final double NANOS_PER_SECOND = 1e9;
 
     @Option(
             names = "--systems",
@@ -74,6 +60,36 @@ public final class FailoverCommand implements Callable<Integer> {
     private int runs = 20;
 
     @Option(
+            names = "--baseline",
+            paramLabel = "COMMIT",
+            description = "measure the nodes and the client of this commit too")
+    private String baseline = "";
+
+    @Option(names = "--node-jar", hidden = true)
+    private Path baselineNode = Path.of("");
+
+    @Option(names = "--client-jar", hidden = true)
+    private Path baselineClient = Path.of("");
+
+    @Option(
+            names = "--heat",
+            paramLabel = "SECONDS",
+            description = "load on a new cluster before its first run (default: ${DEFAULT-VALUE})")
+    private int heatSeconds = 10;
+
+    @Option(
+            names = "--steady",
+            paramLabel = "MILLIS",
+            description = "load before each fault (default: ${DEFAULT-VALUE})")
+    private int steadyMillis = 3_000;
+
+    @Option(
+            names = "--fault-length",
+            paramLabel = "SECONDS",
+            description = "of PAUSE and CUT (default: ${DEFAULT-VALUE})")
+    private int faultSeconds = 10;
+
+    @Option(
             names = "--members",
             description =
                     "replace all members of a cluster of raft-lock, grow it to five and shrink it"
@@ -89,8 +105,6 @@ public final class FailoverCommand implements Callable<Integer> {
     private Path folder =
             Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
                     .resolveSibling("failover-" + ProcessHandle.current().pid());
-
-    private final AtomicInteger lost = new AtomicInteger();
 
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
@@ -110,140 +124,75 @@ public final class FailoverCommand implements Callable<Integer> {
             System.out.printf("%n%s%s%n", changes.table(), folder.resolve("members.md"));
             return changes.isGood() ? 0 : FAILED;
         }
-        FailoverReport report = new FailoverReport(Files.createDirectories(folder));
-        List<String> missing = new ArrayList<>();
-        for (Fault fault : possible()) {
-            for (PeerSystem system : systems) {
-                if (!Leaders.areKnown(system) || Recipes.missing(system).isPresent()) {
-                    System.out.printf("left out: %s%n", system.label());
-                    continue;
-                }
-                try {
-                    report.add(outages(fault, system));
-                } catch (IllegalStateException e) {
-                    missing.add("%s %s: %s".formatted(system, fault, e.getMessage()));
-                } finally {
-                    report.write();
-                }
-            }
+        List<Contender> contenders = contenders();
+        FailoverReport report = new FailoverReport(Files.createDirectories(folder), timing());
+        report.write();
+        runOnLoopback(contenders, report);
+        if (faults.contains(Fault.CUT)) {
+            runWithCables(contenders, report);
         }
-        System.out.printf("%n%s%s%n", report.table(), folder.resolve("results.md"));
-        missing.forEach(why -> System.err.println("failover: no figures of " + why));
-        return missing.isEmpty() ? 0 : FAILED;
-    }
-
-    private List<Fault> possible() throws IOException, InterruptedException {
-        List<Fault> possible = new ArrayList<>(faults);
-        if (possible.contains(Fault.CUT)) {
-            CableSite.missing()
-                    .ifPresent(
-                            why -> {
-                                System.out.printf("left out: %s: %s%n", Fault.CUT, why);
-                                possible.remove(Fault.CUT);
-                            });
+        System.out.printf("%n%s%s%n", report.text(), folder.resolve("results.md"));
+        if (!report.isComplete()) {
+            System.err.println("failover: some runs gave no figure: see the end of the report");
+            return FAILED;
         }
-        return possible;
+        return 0;
     }
 
-    private Outages outages(Fault fault, PeerSystem system)
-            throws IOException, InterruptedException {
-        List<Double> seconds = gaps(fault, system);
-        return new Outages(
-                fault,
-                system,
-                seconds,
-                system == PeerSystem.RAFT_LOCK ? OptionalInt.of(lost.get()) : OptionalInt.empty());
+    private ClusterUnderFault.Timing timing() {
+        return new ClusterUnderFault.Timing(
+                Duration.ofSeconds(heatSeconds),
+                Duration.ofMillis(steadyMillis),
+                Duration.ofSeconds(faultSeconds));
     }
 
-    private List<Double> gaps(Fault fault, PeerSystem system)
+    private List<Contender> contenders() {
+        List<Contender> contenders = new ArrayList<>();
+        for (PeerSystem system : systems) {
+            Optional<String> missing =
+                    Leaders.areKnown(system)
+                            ? Recipes.missing(system)
+                            : Optional.of("its failover is not measured");
+            missing.ifPresentOrElse(
+                    why -> System.out.printf("left out: %s: %s%n", system.label(), why),
+                    () -> contenders.add(new Contender.Current(system)));
+        }
+        if (!baseline.isEmpty()) {
+            contenders.add(
+                    Math.min(1, contenders.size()),
+                    new Contender.Baseline(baseline, baselineNode, baselineClient));
+        }
+        return contenders;
+    }
+
+    private void runOnLoopback(List<Contender> contenders, FailoverReport report)
             throws IOException, InterruptedException {
-        lost.set(0);
-        return switch (fault) {
-            case KILL, PAUSE, STOP -> gaps(fault, system, new Site.Loopback());
-            case CUT -> {
-                try (CableSite site = CableSite.create()) {
-                    yield gaps(fault, system, site);
+        Map<Contender, Site> sites = new LinkedHashMap<>();
+        contenders.forEach(each -> sites.put(each, each.loopback()));
+        try (FailoverRuns turns = new FailoverRuns(sites, timing(), folder, report)) {
+            for (Fault fault : faults) {
+                if (fault != Fault.CUT) {
+                    turns.run(fault, runs);
                 }
             }
-        };
+        }
     }
 
-    private List<Double> gaps(Fault fault, PeerSystem system, Site site)
+    private void runWithCables(List<Contender> contenders, FailoverReport report)
             throws IOException, InterruptedException {
-        Path own = Files.createDirectories(folder).resolve(fault + "-" + system);
-        try (Servers servers = Servers.start(system, own, site)) {
-            Leaders.await(system, servers);
-            List<Peer> clients = new ArrayList<>();
-            try {
-                for (int i = 0; i < CLIENTS; i++) {
-                    clients.add(client(system, servers, i));
-                }
-                return gaps(fault, system, servers, clients);
-            } finally {
-                clients.forEach(Peer::close);
+        Optional<String> missing = CableNetwork.missing();
+        if (missing.isPresent()) {
+            System.out.printf("left out: %s: %s%n", Fault.CUT, missing.get());
+            return;
+        }
+        try (CableNetwork network = CableNetwork.create(contenders.size())) {
+            Map<Contender, Site> sites = new LinkedHashMap<>();
+            for (int i = 0; i < contenders.size(); i++) {
+                sites.put(contenders.get(i), network.site(i));
+            }
+            try (FailoverRuns turns = new FailoverRuns(sites, timing(), folder, report)) {
+                turns.run(Fault.CUT, runs);
             }
         }
-    }
-
-    private List<Double> gaps(Fault fault, PeerSystem system, Servers servers, List<Peer> clients)
-            throws IOException, InterruptedException {
-        List<Double> gaps = new ArrayList<>();
-        List<Callable<PeerLock>> locks = new ArrayList<>();
-        for (Peer client : clients) {
-            String name = "failover/" + locks.size();
-            locks.add(() -> client.lock(name));
-        }
-        try (GrantWatch watch = new GrantWatch(locks)) {
-            for (int run = 0; run < runs; run++) {
-                double gap = gap(fault, system, servers, watch) / NANOS_PER_SECOND;
-                gaps.add(gap);
-                System.out.printf("%s %s %d/%d: %.2f s%n", system, fault, run + 1, runs, gap);
-            }
-        }
-        return gaps;
-    }
-
-    private static long gap(Fault fault, PeerSystem system, Servers servers, GrantWatch watch)
-            throws IOException, InterruptedException {
-        watch.awaitGrants(SERVICE_BOUND);
-        int leader = Leaders.await(system, servers);
-        TimeUnit.MILLISECONDS.sleep(STEADY_MILLIS);
-        watch.forget();
-        switch (fault) {
-            case KILL -> servers.process(leader).kill();
-            case STOP -> servers.process(leader).terminate();
-            case PAUSE -> {
-                servers.process(leader).pause();
-                TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
-                // Clients that wait for its answer without a deadline get nowhere before.
-                servers.restore(leader);
-            }
-            case CUT -> {
-                servers.cut(leader);
-                TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
-                servers.mend(leader);
-            }
-        }
-        TimeUnit.MILLISECONDS.sleep(STEADY_MILLIS);
-        watch.awaitGrants(SERVICE_BOUND);
-        long gap = watch.longestGapNanos();
-        servers.restore(leader);
-        TimeUnit.MILLISECONDS.sleep(RESTARTED_MILLIS);
-        return gap;
-    }
-
-    private Peer client(PeerSystem system, Servers servers, int number) {
-        Peer peer = system.connect(servers.endpoints(), number);
-        if (peer instanceof RaftLockPeer own) {
-            own.client()
-                    .addSessionListener(
-                            new SessionListener() {
-                                @Override
-                                public void onLost(LossReason reason) {
-                                    lost.incrementAndGet();
-                                }
-                            });
-        }
-        return peer;
     }
 }

@@ -4,12 +4,12 @@ package io.raftlock.bench.failover;
 enum Fault {
     /** {@code kill -9}. */
     KILL("kill -9"),
-    /** SIGSTOP, for ten seconds. */
-    PAUSE("SIGSTOP for ten seconds"),
+    /** SIGSTOP, for some seconds. */
+    PAUSE("SIGSTOP"),
     /** SIGTERM: it may hand over. */
     STOP("SIGTERM"),
-    /** Its cable is cut for ten seconds: neither the others nor the clients reach it. */
-    CUT("cable cut for ten seconds");
+    /** Its cable is cut for some seconds: neither the others nor the clients reach it. */
+    CUT("network cut");
 
     private final String label;
 

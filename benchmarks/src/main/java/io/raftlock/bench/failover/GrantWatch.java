@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +23,7 @@ final class GrantWatch implements AutoCloseable {
     /** When each client had its grants. */
     private final List<Queue<Long>> all = new ArrayList<>();
 
+    private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile boolean stopping;
 
     /**
@@ -35,6 +37,17 @@ final class GrantWatch implements AutoCloseable {
             all.add(grants);
             Daemons.start("caller-" + all.size(), () -> cycle(lock, grants));
         }
+    }
+
+    /** Lets each client end its cycle, and begin no other until {@link #resume}. */
+    void pause() {
+        if (gate.getCount() == 0) {
+            gate = new CountDownLatch(1);
+        }
+    }
+
+    void resume() {
+        gate.countDown();
     }
 
     /** Forgets the grants so far, but for the last of each. */
@@ -73,6 +86,7 @@ final class GrantWatch implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
+        resume();
     }
 
     private void cycle(Callable<PeerLock> maker, Queue<Long> grants) {
@@ -84,6 +98,7 @@ final class GrantWatch implements AutoCloseable {
                 grants.add(System.nanoTime());
                 retried(lock[0]::release);
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                gate.await();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

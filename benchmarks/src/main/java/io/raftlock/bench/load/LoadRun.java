@@ -50,7 +50,7 @@ public final class LoadRun {
         warmUp.await();
         meter.startMeasuring();
         watch("measured", measured);
-        Meter.Measurement result = meter.endMeasuring();
+        meter.endMeasuring();
         meter.stop();
         boolean ended = callers.awaitEnd(END_BOUND);
         if (meter.failure().isPresent()) {
@@ -60,7 +60,7 @@ public final class LoadRun {
             throw new LoadFailure("a cycle did not end within " + END_BOUND.toSeconds() + " s");
         }
         clients.forEach(Peer::forgetLocks);
-        return result;
+        return meter.measurement();
     }
 
     private void watch(String phase, Duration lasting) throws InterruptedException {

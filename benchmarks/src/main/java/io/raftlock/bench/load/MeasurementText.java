@@ -9,7 +9,7 @@ import java.util.zip.DataFormatException;
 
 /** A measurement as one line of text, for another process. */
 public final class MeasurementText {
-    private static final int PARTS = 5;
+    private static final int PARTS = 6;
 
     private MeasurementText() {}
 
@@ -18,6 +18,7 @@ public final class MeasurementText {
         return String.join(
                 " ",
                 Long.toString(measured.nanos()),
+                Long.toString(measured.longestWaitNanos()),
                 text(measured.acquire()),
                 text(measured.cycle()),
                 text(measured.handOff()),
@@ -37,10 +38,11 @@ public final class MeasurementText {
         try {
             return new Meter.Measurement(
                     Long.parseLong(parts[0]),
-                    histogram(parts[1]),
+                    Long.parseLong(parts[1]),
                     histogram(parts[2]),
                     histogram(parts[3]),
-                    histogram(parts[4]));
+                    histogram(parts[4]),
+                    histogram(parts[5]));
         } catch (DataFormatException | IllegalArgumentException e) {
             throw new LoadFailure("no measurement", e);
         }

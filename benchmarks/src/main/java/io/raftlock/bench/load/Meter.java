@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Where callers report their cycles. Counts only while told to. For use by any thread. */
@@ -25,9 +26,12 @@ public final class Meter {
     private final Recorder renewals = new Recorder(LONGEST_NANOS, DIGITS);
     private final LongAdder count = new LongAdder();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final LongAccumulator longestWait = new LongAccumulator(Math::max, 0);
+    private volatile boolean warmingUp = true;
     private volatile boolean measuring;
     private volatile boolean stopping;
     private long startNanos;
+    private long measuredNanos;
 
     /** One cycle of a caller, by {@link System#nanoTime}. */
     void cycle(long askedNanos, long grantedNanos, long releasedNanos) {
@@ -42,6 +46,16 @@ public final class Meter {
     void handedOff(long nanos) {
         if (measuring) {
             handOffs.recordValue(nanos);
+        }
+    }
+
+    /**
+     * A caller has waited for a lock that others want too. This counts after the measurement as
+     * well, since a starved caller gets the lock only when the others stop.
+     */
+    void waited(long nanos) {
+        if (!warmingUp) {
+            longestWait.accumulate(nanos);
         }
     }
 
@@ -70,15 +84,20 @@ public final class Meter {
 
     void startMeasuring() {
         startNanos = System.nanoTime();
+        warmingUp = false;
         measuring = true;
     }
 
-    /** Ends the measurement and returns what it found. */
-    Measurement endMeasuring() {
+    void endMeasuring() {
         measuring = false;
-        long nanos = System.nanoTime() - startNanos;
+        measuredNanos = System.nanoTime() - startNanos;
+    }
+
+    /** Returns what the measurement found. Call it once, after the callers have ended. */
+    Measurement measurement() {
         return new Measurement(
-                nanos,
+                measuredNanos,
+                longestWait.get(),
                 acquires.getIntervalHistogram(),
                 cycles.getIntervalHistogram(),
                 handOffs.getIntervalHistogram(),
@@ -97,6 +116,7 @@ public final class Meter {
     /**
      * What was measured.
      *
+     * @param longestWaitNanos of any caller for a lock that all want; 0 if each has its own
      * @param acquire from asking for the lock to having it, in nanoseconds
      * @param cycle from asking for the lock to knowing that it is free again, in nanoseconds
      * @param handOff from a release to the next owner, in nanoseconds; empty if each caller has a
@@ -105,7 +125,12 @@ public final class Meter {
      *     renews
      */
     public record Measurement(
-            long nanos, Histogram acquire, Histogram cycle, Histogram handOff, Histogram renewal) {
+            long nanos,
+            long longestWaitNanos,
+            Histogram acquire,
+            Histogram cycle,
+            Histogram handOff,
+            Histogram renewal) {
         /**
          * Returns as one what several processes measured over the same time.
          *
@@ -113,7 +138,10 @@ public final class Meter {
          */
         public static Measurement merged(List<Measurement> parts) {
             long nanos = parts.stream().mapToLong(Measurement::nanos).max().orElseThrow();
-            Measurement all = new Measurement(nanos, empty(), empty(), empty(), empty());
+            long longestWait =
+                    parts.stream().mapToLong(Measurement::longestWaitNanos).max().orElseThrow();
+            Measurement all =
+                    new Measurement(nanos, longestWait, empty(), empty(), empty(), empty());
             for (Measurement part : parts) {
                 all.acquire.add(part.acquire);
                 all.cycle.add(part.cycle);

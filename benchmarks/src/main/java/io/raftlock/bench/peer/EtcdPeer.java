@@ -2,9 +2,13 @@ package io.raftlock.bench.peer;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
-import io.etcd.jetcd.support.CloseableClient;
-import io.grpc.stub.StreamObserver;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,34 +19,75 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
  * The lock service of etcd by jetcd. It gives the lock again to who has it by the same lease, so
  * each lock has a lease of its own, which the client renews.
  */
 final class EtcdPeer implements Peer {
-    private static final long TTL_SECONDS = 10;
-    private static final long GRANT_BOUND_SECONDS = 30;
+    private static final long FAILOVER_TTL_SECONDS = 10;
+
+    /** So long that no renewal falls into a turn. */
+    private static final long THROUGHPUT_TTL_SECONDS = 300;
+
+    private static final int RENEWALS_PER_TTL = 10;
+    private static final long LEASE_BOUND_SECONDS = 30;
+
+    /** Enough for a free lock. Callers that queue for a lock would need more. */
+    private static final long DEADLINE_MILLIS = 250;
 
     private final Client client;
+    private final long ttlSeconds;
+
+    /**
+     * In place of jetcd's stream of renewals, which needs Netty 4.2 and stays with a silent server.
+     */
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /** Those that this client renews, by their identifiers. */
-    private final Map<Long, CloseableClient> renewals = new ConcurrentHashMap<>();
+    private final Map<Long, Future<?>> renewals = new ConcurrentHashMap<>();
 
-    private EtcdPeer(Client client) {
+    private volatile Runnable onLeaseLost = () -> {};
+
+    private EtcdPeer(Client client, long ttlSeconds) {
         this.client = client;
+        this.ttlSeconds = ttlSeconds;
     }
 
-    static EtcdPeer connect(List<String> endpoints) {
+    static EtcdPeer connect(List<String> endpoints, Tuning tuning) {
         String[] addresses =
                 endpoints.stream().map(each -> "http://" + each).toArray(String[]::new);
-        // etcd cuts off whoever pings it while he asks nothing.
+        ClientBuilder builder = Client.builder().endpoints(addresses).keepaliveWithoutCalls(false);
+        if (tuning == Tuning.FAILOVER) {
+            // The caller retries at once; jetcd would first pause for half a second.
+            builder.interceptor(new Deadlines()).retryMaxAttempts(0);
+        }
         return new EtcdPeer(
-                Client.builder().endpoints(addresses).keepaliveWithoutCalls(false).build());
+                builder.build(),
+                tuning == Tuning.FAILOVER ? FAILOVER_TTL_SECONDS : THROUGHPUT_TTL_SECONDS);
+    }
+
+    static List<String> settings(Tuning tuning) {
+        String pings = "no pings while idle, for which etcd would disconnect it";
+        return switch (tuning) {
+            case THROUGHPUT -> List.of("leases of %d s".formatted(THROUGHPUT_TTL_SECONDS), pings);
+            case FAILOVER ->
+                    List.of(
+                            "a deadline of %d ms for each call".formatted(DEADLINE_MILLIS),
+                            "retries at once with the same lease",
+                            "leases of %d s".formatted(FAILOVER_TTL_SECONDS),
+                            pings);
+        };
+    }
+
+    @Override
+    public void onSessionLost(Runnable action) {
+        onLeaseLost = action;
     }
 
     @Override
@@ -76,18 +121,21 @@ final class EtcdPeer implements Peer {
     }
 
     private Leased leased(String name) {
-        return new Leased(
-                client, ByteSequence.from(name, StandardCharsets.UTF_8), this::lease, this::end);
+        return new Leased(ByteSequence.from(name, StandardCharsets.UTF_8));
     }
 
     private long lease() {
         try {
             long lease =
                     client.getLeaseClient()
-                            .grant(TTL_SECONDS)
-                            .get(GRANT_BOUND_SECONDS, TimeUnit.SECONDS)
+                            .grant(ttlSeconds)
+                            .get(LEASE_BOUND_SECONDS, TimeUnit.SECONDS)
                             .getID();
-            renewals.put(lease, client.getLeaseClient().keepAlive(lease, new Quiet()));
+            long period = ttlSeconds / RENEWALS_PER_TTL;
+            renewals.put(
+                    lease,
+                    timer.scheduleWithFixedDelay(
+                            () -> renewInBackground(lease), period, period, TimeUnit.SECONDS));
             return lease;
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException("etcd gives no lease", e);
@@ -97,53 +145,73 @@ final class EtcdPeer implements Peer {
         }
     }
 
-    @Override
-    public void forgetLocks() {
-        renewals.keySet().forEach(this::end);
+    /** Renewals that fail show as locks that cannot be had. */
+    private void renewInBackground(long lease) {
+        var unused = client.getLeaseClient().keepAliveOnce(lease);
     }
 
-    private void end(long lease) {
-        CloseableClient renewal = renewals.remove(lease);
+    /** Waits for the revocations, which would otherwise take from the next system's turn. */
+    @Override
+    public void forgetLocks() {
+        CompletableFuture.allOf(
+                        renewals.keySet().stream()
+                                .map(this::revoke)
+                                .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(LEASE_BOUND_SECONDS, TimeUnit.SECONDS)
+                // A lease that is not revoked expires.
+                .exceptionally(failure -> null)
+                .join();
+    }
+
+    private CompletableFuture<?> revoke(long lease) {
+        stopRenewing(lease);
+        return client.getLeaseClient().revoke(lease);
+    }
+
+    private void stopRenewing(long lease) {
+        Future<?> renewal = renewals.remove(lease);
         if (renewal != null) {
-            renewal.close();
-            client.getLeaseClient().revoke(lease);
+            renewal.cancel(false);
         }
     }
 
     @Override
     public void close() {
+        timer.shutdownNow();
         client.close();
     }
 
-    private static final class Leased implements AsyncPeerLock {
-        private final Client client;
+    /**
+     * A failed call can be repeated: with the same lease, etcd finds the key that it made before.
+     */
+    private final class Leased implements AsyncPeerLock {
         private final ByteSequence name;
-        private final LongSupplier leases;
-        private final LongConsumer ends;
-        private long lease;
-        private volatile boolean failed;
+        private long lease = lease();
+        private volatile boolean isLeaseLost;
         private @Nullable ByteSequence key;
 
-        Leased(Client client, ByteSequence name, LongSupplier leases, LongConsumer ends) {
-            this.client = client;
+        Leased(ByteSequence name) {
             this.name = name;
-            this.leases = leases;
-            this.ends = ends;
-            this.lease = leases.getAsLong();
         }
 
-        /** With another lease if it failed before: the one there was may be over. */
         @Override
         public CompletionStage<?> acquire() {
-            if (failed) {
-                ends.accept(lease);
-                lease = leases.getAsLong();
-                failed = false;
+            if (isLeaseLost) {
+                stopRenewing(lease);
+                lease = lease();
+                isLeaseLost = false;
             }
             return client.getLockClient()
                     .lock(name, lease)
                     .thenAccept(response -> key = response.getKey())
-                    .whenComplete((nothing, failure) -> failed = failure != null);
+                    .whenComplete((nothing, failure) -> checkLease(failure));
+        }
+
+        private void checkLease(@Nullable Throwable failure) {
+            if (failure != null && failure.toString().contains("lease not found")) {
+                isLeaseLost = true;
+                onLeaseLost.run();
+            }
         }
 
         @Override
@@ -161,15 +229,16 @@ final class EtcdPeer implements Peer {
         }
     }
 
-    /** Renewals that fail show as locks that cannot be had. */
-    private static final class Quiet implements StreamObserver<LeaseKeepAliveResponse> {
+    /**
+     * Without a deadline, a request that a follower has forwarded to a dead leader fails only with
+     * the server's own timeout, after some seconds.
+     */
+    private static final class Deadlines implements ClientInterceptor {
         @Override
-        public void onNext(LeaseKeepAliveResponse renewed) {}
-
-        @Override
-        public void onError(Throwable failure) {}
-
-        @Override
-        public void onCompleted() {}
+        public <Q, A> ClientCall<Q, A> interceptCall(
+                MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return next.newCall(
+                    method, options.withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS));
+        }
     }
 }

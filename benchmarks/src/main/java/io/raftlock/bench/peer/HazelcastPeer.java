@@ -8,6 +8,16 @@ import java.util.List;
 
 /** Hazelcast's CP subsystem: locks with fencing tokens, of a Raft group that has no disk. */
 final class HazelcastPeer implements Peer {
+    /** Without them Hazelcast warns at its start that it will be slower. */
+    static final List<String> JVM_OPTIONS =
+            List.of(
+                    "--add-modules=java.se",
+                    "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+                    "--add-opens=java.base/java.lang=ALL-UNNAMED",
+                    "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                    "--add-opens=java.management/sun.management=ALL-UNNAMED",
+                    "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED");
+
     private final HazelcastInstance client;
 
     private HazelcastPeer(HazelcastInstance client) {

@@ -26,6 +26,16 @@ public interface Peer extends AutoCloseable {
                 getClass().getSimpleName() + " renews by itself and has no call for it");
     }
 
+    /**
+     * Has the action called for each session or lease that this client loses.
+     *
+     * @throws UnsupportedOperationException if the system's client does not tell
+     */
+    default void onSessionLost(Runnable action) {
+        throw new UnsupportedOperationException(
+                getClass().getSimpleName() + " has no sessions to watch");
+    }
+
     /** Ends what the locks needed that were made until now; nobody uses those any more. */
     default void forgetLocks() {}
 

@@ -28,7 +28,7 @@ public interface PeerLock {
     void acquire() throws Exception;
 
     /**
-     * Gives the lock back, and returns when the system has said that it is free.
+     * Gives the lock back, and returns when the client's own release does.
      *
      * @throws Exception of the system's client, if that did not succeed
      */

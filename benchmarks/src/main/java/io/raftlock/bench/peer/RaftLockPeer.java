@@ -2,12 +2,15 @@ package io.raftlock.bench.peer;
 
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.SessionListener;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** raft-lock: locks owned by threads, or by grants. */
 public final class RaftLockPeer implements Peer {
@@ -26,12 +29,18 @@ public final class RaftLockPeer implements Peer {
      * @param clientName as the nodes show it
      */
     public static RaftLockPeer connect(List<String> endpoints, String clientName) {
-        return new RaftLockPeer(
-                endpoints,
+        return connect(endpoints, clientName, UnaryOperator.identity());
+    }
+
+    static RaftLockPeer connect(
+            List<String> endpoints,
+            String clientName,
+            UnaryOperator<RaftLockClient.Builder> options) {
+        RaftLockClient.Builder builder =
                 RaftLockClient.builder()
                         .endpoints(endpoints.toArray(String[]::new))
-                        .clientName(clientName)
-                        .build());
+                        .clientName(clientName);
+        return new RaftLockPeer(endpoints, options.apply(builder).build());
     }
 
     /** Returns the client itself. */
@@ -52,6 +61,17 @@ public final class RaftLockPeer implements Peer {
     @Override
     public RenewablePeerLock renewableLock(String name) {
         return RenewablePeerLock.of(lock(name), keepAlives()::renew);
+    }
+
+    @Override
+    public void onSessionLost(Runnable action) {
+        client.addSessionListener(
+                new SessionListener() {
+                    @Override
+                    public void onLost(LossReason reason) {
+                        action.run();
+                    }
+                });
     }
 
     /** One connection for all callers, as the client has. */

@@ -16,7 +16,7 @@ final class RedissonPeer implements Peer {
     /** Far from the ids of threads, which own the locks that block. */
     private static final AtomicLong OWNERS = new AtomicLong(1L << 32);
 
-    /** What the watchdog of Redisson 3.50 sends: {@code org.redisson.renewal.LockTask}. */
+    /** What the watchdog of Redisson sends: {@code org.redisson.renewal.LockTask}. */
     private static final String RENEWAL =
             "local result = {} "
                     + "for i = 1, #KEYS, 1 do "
@@ -61,7 +61,7 @@ final class RedissonPeer implements Peer {
                 script.eval(
                         RScript.Mode.READ_WRITE,
                         RENEWAL,
-                        RScript.ReturnType.MULTI,
+                        RScript.ReturnType.LIST,
                         List.of(name),
                         client.getConfig().getLockWatchdogTimeout(),
                         holder());

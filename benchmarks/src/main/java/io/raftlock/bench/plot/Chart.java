@@ -3,6 +3,7 @@ package io.raftlock.bench.plot;
 import io.raftlock.bench.load.Median;
 import io.raftlock.harness.plot.Svg;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
@@ -113,7 +114,7 @@ public final class Chart {
                     "tick",
                     x,
                     bottom + GAP,
-                    format(tick == Math.rint(tick) ? "%.0f" : "%.3g", tick));
+                    new BigDecimal(format("%.3g", tick)).stripTrailingZeros().toPlainString());
         }
         for (Row row : group.rows()) {
             label("", 20, row.label());

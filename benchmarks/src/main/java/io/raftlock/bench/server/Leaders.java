@@ -1,7 +1,5 @@
 package io.raftlock.bench.server;
 
-import io.etcd.jetcd.Client;
-import io.etcd.jetcd.maintenance.StatusResponse;
 import io.raftlock.bench.peer.PeerSystem;
 import io.raftlock.harness.cluster.AdminPage;
 import io.raftlock.harness.host.Await;
@@ -10,27 +8,30 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Asks servers which of them leads, each system in its own way. */
+/** Asks servers which of them leads and which follow, each system in its own way. */
 public final class Leaders {
-    private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final int BOUND_MILLIS = 2_000;
     private static final Duration START_BOUND = Duration.ofSeconds(90);
+
+    private enum Role {
+        LEADER,
+        FOLLOWER,
+        /** It does not answer, or knows no leader. */
+        NONE
+    }
 
     private Leaders() {}
 
     /** Whether the system tells which server leads. */
     public static boolean areKnown(PeerSystem system) {
-        return switch (system) {
-            case RAFT_LOCK, ZOOKEEPER, ETCD -> true;
-            case REDISSON, REDISSON_FAIR, HAZELCAST -> false;
-        };
+        return system == PeerSystem.RAFT_LOCK
+                || system == PeerSystem.ZOOKEEPER
+                || system == PeerSystem.ETCD;
     }
 
     /**
@@ -45,51 +46,61 @@ public final class Leaders {
                 START_BOUND,
                 () ->
                         IntStream.range(0, servers.endpoints().size())
-                                .filter(server -> leads(system, servers, server))
+                                .filter(server -> role(system, servers, server) == Role.LEADER)
                                 .boxed()
                                 .findFirst());
     }
 
-    private static boolean leads(PeerSystem system, Servers servers, int server) {
-        try {
-            return switch (system) {
-                case RAFT_LOCK ->
-                        AdminPage.read(servers.adminAddress(server), "/health")
-                                .filter(health -> health.contains(" leads "))
-                                .isPresent();
-                case ZOOKEEPER -> srvr(servers.address(server)).contains("Mode: leader");
-                case ETCD -> etcdLeads(servers.endpoints().get(server));
-                case REDISSON, REDISSON_FAIR, HAZELCAST -> false;
-            };
-        } catch (IOException notThere) {
-            return false;
-        }
+    /**
+     * Waits until each server leads or follows.
+     *
+     * @throws IllegalStateException if one does not in time
+     */
+    public static void awaitAllJoined(PeerSystem system, Servers servers) {
+        IntStream.range(0, servers.endpoints().size())
+                .forEach(
+                        server ->
+                                Await.until(
+                                        "server %d has joined".formatted(server + 1),
+                                        START_BOUND,
+                                        () -> role(system, servers, server) != Role.NONE));
     }
 
-    private static String srvr(InetSocketAddress address) throws IOException {
+    private static Role role(PeerSystem system, Servers servers, int server) {
+        return switch (system) {
+            case RAFT_LOCK ->
+                    role(
+                            AdminPage.read(servers.adminAddress(server), "/health"),
+                            " leads ",
+                            " follows ");
+            case ZOOKEEPER -> role(srvr(servers.address(server)), "Mode: leader", "Mode: follower");
+            case ETCD ->
+                    role(
+                            AdminPage.read(servers.endpoints().get(server), "/metrics"),
+                            "\netcd_server_is_leader 1",
+                            "\netcd_server_has_leader 1");
+            default -> throw new IllegalArgumentException(system.label() + " names no leader");
+        };
+    }
+
+    private static Role role(Optional<String> answer, String ofLeader, String ofFollower) {
+        String text = answer.orElse("");
+        if (text.contains(ofLeader)) {
+            return Role.LEADER;
+        }
+        return text.contains(ofFollower) ? Role.FOLLOWER : Role.NONE;
+    }
+
+    private static Optional<String> srvr(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(address, (int) BOUND.toMillis());
-            socket.setSoTimeout((int) BOUND.toMillis());
+            socket.connect(address, BOUND_MILLIS);
+            socket.setSoTimeout(BOUND_MILLIS);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
             try (InputStream in = socket.getInputStream()) {
-                return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+                return Optional.of(new String(in.readAllBytes(), StandardCharsets.US_ASCII));
             }
-        }
-    }
-
-    private static boolean etcdLeads(String endpoint) {
-        URI address = URI.create("http://" + endpoint);
-        try (Client client = Client.builder().endpoints(address).build()) {
-            StatusResponse status =
-                    client.getMaintenanceClient()
-                            .statusMember(address.toString())
-                            .get(BOUND.toMillis(), TimeUnit.MILLISECONDS);
-            return status.getLeader() == status.getHeader().getMemberId();
-        } catch (ExecutionException | TimeoutException notThere) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+        } catch (IOException notThere) {
+            return Optional.empty();
         }
     }
 }

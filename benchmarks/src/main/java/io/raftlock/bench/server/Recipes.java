@@ -1,6 +1,7 @@
 package io.raftlock.bench.server;
 
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.peer.Tuning;
 import io.raftlock.cli.Main;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Programs;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * How the servers of each system are started: three of each, but one of Redis. Their configurations
- * are resources of this module, in the folder {@code servers}.
+ * are resources of this module, in the folder {@code servers}, and have addresses and members. All
+ * else is in {@link #settings}.
  */
 public final class Recipes {
     /** The same for all that run on a Java virtual machine. */
@@ -37,12 +39,13 @@ public final class Recipes {
     /** Returns what is missing here to run the system, as a sentence; empty if nothing is. */
     public static Optional<String> missing(PeerSystem system) {
         return switch (system) {
-            case RAFT_LOCK ->
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF ->
                     Distribution.findIfBuilt().isPresent()
                             ? Optional.empty()
                             : Optional.of(
                                     "the node is not built: run scripts/bench, or mvn package");
-            case REDISSON, REDISSON_FAIR -> missing("redis-server", "redis-server");
+            case REDIS, REDIS_FSYNC, REDISSON, REDISSON_FAIR ->
+                    missing("redis-server", "redis-server");
             case ETCD -> missing("etcd", "etcd-server");
             case HAZELCAST, ZOOKEEPER -> Optional.empty();
         };
@@ -61,11 +64,38 @@ public final class Recipes {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
+    /**
+     * Returns the lines that are added to the configuration of each server. For failover, followers
+     * miss their leader after 800 ms, which is the election timeout of raft-lock.
+     */
+    static List<String> settings(PeerSystem system, Tuning tuning) {
+        return switch (system) {
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, HAZELCAST -> List.of();
+            case REDIS -> List.of("save \"\"", "appendonly no");
+            case REDIS_FSYNC -> List.of("save \"\"", "appendonly yes", "appendfsync always");
+            case REDISSON, REDISSON_FAIR ->
+                    List.of("save \"\"", "appendonly yes", "appendfsync everysec");
+            case ZOOKEEPER ->
+                    tuning == Tuning.FAILOVER
+                            ? List.of("tickTime=200", "initLimit=10", "syncLimit=4")
+                            : List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
+            case ETCD ->
+                    tuning == Tuning.FAILOVER
+                            ? List.of(
+                                    "heartbeat-interval: 80",
+                                    "election-timeout: 800",
+                                    "pre-vote: true")
+                            : List.of();
+        };
+    }
+
     static List<Launch> of(PeerSystem system) {
         return switch (system) {
-            case RAFT_LOCK -> nodes(Distribution.find());
-            case REDISSON -> List.of(redis(26_379));
-            case REDISSON_FAIR -> List.of(redis(26_380));
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF ->
+                    nodes(Distribution.find());
+            case REDISSON, REDISSON_FAIR -> List.of(redis(26_379));
+            case REDIS -> List.of(redis(26_380));
+            case REDIS_FSYNC -> List.of(redis(26_381));
             case HAZELCAST ->
                     three(
                             number ->
@@ -73,7 +103,12 @@ public final class Recipes {
                                             number,
                                             "hazelcast.xml",
                                             Programs.java(
-                                                    List.of(HEAP, "-Dhazelcast.config=@config@"),
+                                                    Stream.concat(
+                                                                    system.jvmOptions().stream(),
+                                                                    Stream.of(
+                                                                            HEAP,
+                                                                            "-Dhazelcast.config=@config@"))
+                                                            .toList(),
                                                     "com.hazelcast.core.server.HazelcastMemberStarter",
                                                     List.of()),
                                             25_700 + number));

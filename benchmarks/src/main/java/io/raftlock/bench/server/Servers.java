@@ -2,6 +2,7 @@ package io.raftlock.bench.server;
 
 import io.raftlock.bench.load.LoadFailure;
 import io.raftlock.bench.peer.PeerSystem;
+import io.raftlock.bench.peer.Tuning;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.ServerProcess;
 
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,6 @@ import java.util.List;
  */
 public final class Servers implements AutoCloseable {
     private static final Duration STOP_BOUND = Duration.ofSeconds(10);
-    private static final Duration SETTLE = Duration.ofMillis(200);
 
     private final Site site;
     private final List<Started> started = new ArrayList<>();
@@ -41,38 +42,41 @@ public final class Servers implements AutoCloseable {
      * @throws IOException if a file cannot be written, or a program not be started
      */
     public static Servers start(PeerSystem system, Path folder) throws IOException {
-        return start(system, folder, new Site.Loopback());
+        return start(system, Tuning.THROUGHPUT, folder, new Site.Loopback());
     }
 
     /**
-     * As {@link #start(PeerSystem, Path)}, at a site of their own.
+     * As {@link #start(PeerSystem, Path)}, with that tuning and at that site.
      *
      * @throws IOException if a file cannot be written, or a program not be started
      */
-    public static Servers start(PeerSystem system, Path folder, Site site) throws IOException {
-        return start(Recipes.of(system), folder, site);
+    public static Servers start(PeerSystem system, Tuning tuning, Path folder, Site site)
+            throws IOException {
+        return start(Recipes.of(system), Recipes.settings(system, tuning), folder, site);
     }
 
     /** As {@link #start(PeerSystem, Path)}, nodes of raft-lock with room for millions of locks. */
     public static Servers startLarge(Path folder) throws IOException {
-        return start(Recipes.largeNodes(), folder, new Site.Loopback());
+        return start(Recipes.largeNodes(), List.of(), folder, new Site.Loopback());
     }
 
     /** As {@link #startLarge(Path)}, with a folder of further classes for the nodes. */
     public static Servers startLarge(Path folder, Path classes) throws IOException {
-        return start(Recipes.largeNodes(classes), folder, new Site.Loopback());
+        return start(Recipes.largeNodes(classes), List.of(), folder, new Site.Loopback());
     }
 
-    /** As {@link #start(PeerSystem, Path, Site)}, nodes of that build of raft-lock. */
+    /** As {@link #start(PeerSystem, Tuning, Path, Site)}, nodes of that build of raft-lock. */
     public static Servers start(Distribution build, Path folder, Site site) throws IOException {
-        return start(Recipes.nodes(build), folder, site);
+        return start(Recipes.nodes(build), List.of(), folder, site);
     }
 
-    private static Servers start(List<Launch> launches, Path folder, Site site) throws IOException {
+    private static Servers start(
+            List<Launch> launches, List<String> settings, Path folder, Site site)
+            throws IOException {
         Servers servers = new Servers(site);
         try {
             for (Launch launch : launches) {
-                servers.start(launch, folder.resolve("s" + launch.number()));
+                servers.start(launch, settings, folder.resolve("s" + launch.number()));
             }
             return servers;
         } catch (IOException | RuntimeException e) {
@@ -132,14 +136,10 @@ public final class Servers implements AutoCloseable {
         site.mend(started.get(server).launch.number());
     }
 
-    /** Resumes one that is paused, and starts one that has ended. */
+    /** Starts one again if it has ended. */
     public void restore(int server) {
-        ServerProcess process = process(server);
-        if (process.isRunning()) {
-            process.resume();
-        }
-        if (process.endsWithin(SETTLE)) {
-            process.start();
+        if (!process(server).isRunning()) {
+            process(server).start();
         }
     }
 
@@ -165,10 +165,11 @@ public final class Servers implements AutoCloseable {
         return site.address(number) + ":" + port;
     }
 
-    private void start(Launch launch, Path folder) throws IOException {
+    private void start(Launch launch, List<String> settings, Path folder) throws IOException {
         Files.createDirectories(folder);
         Path config = folder.resolve(launch.template());
         Files.writeString(config, filled(template(launch.template()), launch, folder, config));
+        Files.write(config, settings, StandardOpenOption.APPEND);
         // What ZooKeeper knows its own line in the configuration by.
         Files.writeString(folder.resolve("myid"), Integer.toString(launch.number()));
         List<String> command = new ArrayList<>(site.entering(launch.number()));

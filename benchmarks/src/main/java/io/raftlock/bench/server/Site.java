@@ -3,7 +3,7 @@ package io.raftlock.bench.server;
 import java.util.List;
 
 /** Where servers run. They are numbered from 1. */
-public sealed interface Site permits Site.Loopback, CableSite {
+public sealed interface Site permits Site.Loopback, CableNetwork.Cluster {
 
     /** Returns the address that a server listens on, for clients and for the others. */
     String address(int number);

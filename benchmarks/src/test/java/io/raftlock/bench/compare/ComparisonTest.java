@@ -7,7 +7,10 @@ import io.raftlock.bench.peer.PeerSystem;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 class ComparisonTest {
     private static final List<Cell> CELLS =
@@ -18,8 +21,28 @@ class ComparisonTest {
         assertThat(possible(PeerSystem.RAFT_LOCK))
                 .containsExactly("renew:16", "async:16", "hot:16");
         assertThat(possible(PeerSystem.ZOOKEEPER)).containsExactly("renew:16", "hot:16");
+        assertThat(possible(PeerSystem.RAFT_LOCK_HAND_OFF)).containsExactly("hot:16");
         assertThat(possible(PeerSystem.HAZELCAST)).containsExactly("hot:16");
         assertThat(possible(PeerSystem.REDISSON_FAIR)).containsExactly("hot:16");
+    }
+
+    @Test
+    void aCellHasTheCommonNumberOfRepeatsUnlessItHasItsOwn() {
+        Comparison.Settings settings =
+                new Comparison.Settings(
+                        List.of(),
+                        CELLS,
+                        5,
+                        Map.of(Cell.parse("hot:16"), 15, Cell.parse("procs:2"), 4),
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        1);
+        assertThat(
+                        Stream.of("hot:16", "hot:256", "procs:2", "procs:8")
+                                .map(Cell::parse)
+                                .map(settings::repeatsOf))
+                .containsExactly(15, 5, 4, 3);
     }
 
     private static List<String> possible(PeerSystem system) {

@@ -13,7 +13,7 @@ import java.util.List;
 class MarkdownTest {
     private static final Cell CELL = Cell.parse("blocking:16");
     private static final Times TIMES = new Times(1_000, 2_000, 3_000);
-    private static final Latencies LATENCIES = new Latencies(TIMES, TIMES, TIMES, TIMES);
+    private static final Latencies LATENCIES = new Latencies(TIMES, TIMES, TIMES, TIMES, 0);
 
     @Test
     void aTableHasMediansAndTheMedianOfHowManyTimesOursIs() {
@@ -57,7 +57,7 @@ class MarkdownTest {
     void renewalsHaveTablesOfTheirOwnWithoutThoseWhoCannotBeAsked() {
         Cell renew = Cell.parse("renew:16");
         Times renewal = new Times(250, 500, 750);
-        Latencies latencies = new Latencies(TIMES, TIMES, TIMES, renewal);
+        Latencies latencies = new Latencies(TIMES, TIMES, TIMES, renewal, 0);
         List<Row> rows =
                 List.of(
                         new Row(PeerSystem.RAFT_LOCK, 1, renew, 900, latencies),
@@ -90,6 +90,46 @@ class MarkdownTest {
                         List.of(),
                         List.of());
         assertThat(text(figures, PeerSystem.ETCD)).contains("| 100 (0.02 x) |");
+    }
+
+    @Test
+    void anOptionIsComparedWithEachSystemButIsNoRivalOfTheDefault() {
+        List<Row> rows =
+                List.of(
+                        row(PeerSystem.RAFT_LOCK, 100),
+                        row(PeerSystem.RAFT_LOCK_ASYNC_RELEASE, 180),
+                        row(PeerSystem.HAZELCAST, 120));
+        assertThat(
+                        text(
+                                new Figures(rows, List.of(), List.of()),
+                                PeerSystem.RAFT_LOCK_ASYNC_RELEASE,
+                                PeerSystem.HAZELCAST))
+                .contains("| raft-lock, async release (opt-in) | 180 |")
+                .contains("| Hazelcast CP | 120 (0.8 x) |")
+                .contains("| system | raft-lock, async release (opt-in), blocking:16 |")
+                .contains("| raft-lock | 1.80 |\n| Hazelcast CP | 1.50 |");
+    }
+
+    @Test
+    void theLongestWaitIsBesideTheRateOfAHotLock() {
+        Cell hot = Cell.parse("hot:16");
+        List<Row> rows =
+                List.of(
+                        new Row(PeerSystem.REDIS, 1, hot, 500, waited(20_000)),
+                        new Row(PeerSystem.REDIS, 2, hot, 500, waited(1_000_000)),
+                        new Row(PeerSystem.REDIS, 3, hot, 500, waited(30_000)));
+        Figures figures =
+                new Figures(
+                        rows,
+                        List.of(new Pooled(PeerSystem.REDIS, hot, waited(1_000_000))),
+                        List.of());
+        assertThat(new Markdown(figures, List.of(PeerSystem.REDIS), List.of(hot)).text())
+                .contains("| system | 16 | longest wait, 16 |")
+                .contains("| SET NX on Redis, no persistence | 500 | 30 / 1,000 |");
+    }
+
+    private static Latencies waited(double micros) {
+        return new Latencies(TIMES, TIMES, TIMES, TIMES, micros);
     }
 
     private static String text(Figures figures, PeerSystem... others) {

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
     @Test
-    void itsSecondHalfIsTheHeaviestLoadThatTheClientCanPut() {
+    void itHasTheHeaviestLoadThatTheClientCanPutAndAHotLock() {
         assertThat(WarmUp.of(PeerSystem.RAFT_LOCK))
                 .extracting(Object::toString)
-                .containsExactly("blocking:64", "async:256");
+                .containsExactly("blocking:64", "async:256", "hot:16");
         assertThat(WarmUp.of(PeerSystem.ZOOKEEPER))
                 .extracting(Object::toString)
-                .containsExactly("blocking:64", "blocking:256");
+                .containsExactly("blocking:64", "blocking:256", "hot:16");
     }
 }

@@ -17,6 +17,7 @@ class MeasurementTextTest {
         Measurement read = MeasurementText.parse(MeasurementText.of(measured));
         assertThat(read.nanos()).isEqualTo(measured.nanos());
         assertThat(read.acquire()).isEqualTo(measured.acquire());
+        assertThat(read.longestWaitNanos()).isEqualTo(1_000);
         assertThat(read.cycle()).isEqualTo(measured.cycle());
         assertThat(read.handOff().getTotalCount()).isZero();
         assertThat(read.renewal()).isEqualTo(measured.renewal());
@@ -28,6 +29,7 @@ class MeasurementTextTest {
         Measurement one = MeasurementText.parse(MeasurementText.of(measured(1_000, 1_000)));
         Measurement other = MeasurementText.parse(MeasurementText.of(measured(5_000_000)));
         Measurement both = Measurement.merged(List.of(one, other));
+        assertThat(both.longestWaitNanos()).isEqualTo(5_000_000);
         assertThat(both.cyclesPerSecond()).isEqualTo(5);
         assertThat(both.acquire().getValueAtPercentile(50)).isEqualTo(1_000);
         assertThat(both.acquire().getMaxValue()).isGreaterThanOrEqualTo(5_000_000);
@@ -57,9 +59,12 @@ class MeasurementTextTest {
             meter.cycle(0, nanos, nanos + 500);
         }
         meter.renewed(700);
-        Measurement real = meter.endMeasuring();
+        meter.waited(acquires[0]);
+        meter.endMeasuring();
+        Measurement real = meter.measurement();
         return new Measurement(
                 TimeUnit.SECONDS.toNanos(1),
+                real.longestWaitNanos(),
                 real.acquire(),
                 real.cycle(),
                 real.handOff(),

@@ -1,4 +1,4 @@
-package io.raftlock.bench.compare;
+package io.raftlock.bench.load;
 
 import io.raftlock.harness.host.Daemons;
 
@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * The program that started this one, which is at the other end of the standard input. When it is
  * gone this program ends at once, so that no load is left on a machine that nobody measures.
  */
-final class Parent {
+public final class Parent {
     private static final int ORPHANED = 1;
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -21,14 +21,14 @@ final class Parent {
     private Parent() {}
 
     /** Begins to watch it. */
-    static Parent watch() {
+    public static Parent watch() {
         Parent parent = new Parent();
         Daemons.start("parent", parent::read);
         return parent;
     }
 
     /** Waits for the next line that it writes. */
-    String line() throws InterruptedException {
+    public String line() throws InterruptedException {
         return lines.take();
     }
 

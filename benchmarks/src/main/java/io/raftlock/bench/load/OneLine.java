@@ -1,13 +1,13 @@
-package io.raftlock.bench.compare;
+package io.raftlock.bench.load;
 
 import java.util.Optional;
 
 /** What went wrong, so that it can be a line of a protocol or of a table. */
-final class OneLine {
+public final class OneLine {
     private OneLine() {}
 
     /** Returns the message of the failure, or its kind if it has none. */
-    static String of(Throwable failure) {
+    public static String of(Throwable failure) {
         return Optional.ofNullable(failure.getMessage())
                 .map(message -> message.strip().replaceAll("\\s+", " "))
                 .filter(message -> !message.isEmpty())

@@ -1,4 +1,4 @@
-package io.raftlock.bench.compare;
+package io.raftlock.bench.load;
 
 import java.time.Duration;
 import java.util.Timer;

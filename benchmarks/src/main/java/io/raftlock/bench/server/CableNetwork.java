@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
  * network, where the clients are, is connected too. All of it goes when this is closed, and at the
  * latest when the next one is made. Owned by one thread.
  */
-public final class CableSite implements Site, AutoCloseable {
+public final class CableNetwork implements AutoCloseable {
     private static final int NETWORKS = 256;
 
     private final Cleanup cleanup;
     private final NetnsLayout network;
 
-    private CableSite(Cleanup cleanup, NetnsLayout network) {
+    private CableNetwork(Cleanup cleanup, NetnsLayout network) {
         this.cleanup = cleanup;
         this.network = network;
     }
@@ -27,7 +27,7 @@ public final class CableSite implements Site, AutoCloseable {
     /** Returns why cables cannot be had here, as a sentence; empty if they can. */
     public static Optional<String> missing() {
         try {
-            create().close();
+            create(1).close();
             return Optional.empty();
         } catch (IllegalStateException e) {
             return Optional.of(Reason.of(e));
@@ -35,22 +35,24 @@ public final class CableSite implements Site, AutoCloseable {
     }
 
     /**
-     * Makes the namespaces and the cables.
+     * Makes the namespaces and the cables for so many clusters.
      *
      * @throws IllegalStateException if this machine does not allow that
      */
-    public static CableSite create() {
+    public static CableNetwork create(int clusters) {
         Cleanup.afterCrash(Cleanup.defaultFolder())
                 .forEach(left -> System.err.println("left by an earlier run: " + left));
         Cleanup cleanup = Cleanup.open(Cleanup.defaultFolder());
         try {
             List<String> hosts =
-                    IntStream.rangeClosed(1, Recipes.SERVERS).mapToObj(CableSite::host).toList();
+                    IntStream.rangeClosed(1, clusters * Recipes.SERVERS)
+                            .mapToObj(CableNetwork::host)
+                            .toList();
             // Programs that run at the same time need different addresses.
             String addresses = "10.213." + ProcessHandle.current().pid() % NETWORKS;
             NetnsLayout network = NetnsLayout.create(cleanup, addresses, hosts);
             network.connectMachine(cleanup);
-            return new CableSite(cleanup, network);
+            return new CableNetwork(cleanup, network);
         } catch (RuntimeException e) {
             cleanup.close();
             throw e;
@@ -61,24 +63,32 @@ public final class CableSite implements Site, AutoCloseable {
         return "s" + number;
     }
 
-    @Override
-    public String address(int number) {
-        return network.ports().of(host(number)).address();
+    /** Returns the site of a cluster; they count from 0. */
+    public Site site(int cluster) {
+        return new Cluster(network, cluster * Recipes.SERVERS);
     }
 
-    @Override
-    public List<String> entering(int number) {
-        return NetnsLayout.prefix(network.ports().of(host(number)).namespace());
-    }
+    /** The hosts of one cluster, which come after so many others. */
+    record Cluster(NetnsLayout network, int hostsBefore) implements Site {
+        @Override
+        public String address(int number) {
+            return network.ports().of(host(hostsBefore + number)).address();
+        }
 
-    @Override
-    public void cut(int number) {
-        network.unplug(host(number));
-    }
+        @Override
+        public List<String> entering(int number) {
+            return NetnsLayout.prefix(network.ports().of(host(hostsBefore + number)).namespace());
+        }
 
-    @Override
-    public void mend(int number) {
-        network.replug(host(number));
+        @Override
+        public void cut(int number) {
+            network.unplug(host(hostsBefore + number));
+        }
+
+        @Override
+        public void mend(int number) {
+            network.replug(host(hostsBefore + number));
+        }
     }
 
     @Override

@@ -1,7 +1,5 @@
-package io.raftlock.bench.compare;
+package io.raftlock.bench.load;
 
-import io.raftlock.bench.load.LoadFailure;
-import io.raftlock.bench.load.MeasurementText;
 import io.raftlock.bench.load.Meter.Measurement;
 import io.raftlock.harness.host.Programs;
 
@@ -18,15 +16,15 @@ import java.util.List;
  * A program that puts load on a system. It says when it is ready, is told in a line what to
  * measure, and answers with a line. Owned by one thread.
  */
-final class LoadProcess implements AutoCloseable {
+public final class LoadProcess implements AutoCloseable {
     /** The line that says that it can be told something. */
-    static final String READY = "ready";
+    public static final String READY = "ready";
 
     /** Begins the line that has the {@link MeasurementText}. */
-    static final String MEASURED = "measured ";
+    public static final String MEASURED = "measured ";
 
     /** Begins the line that says why there is no measurement. */
-    static final String FAILURE = "failure ";
+    public static final String FAILURE = "failure ";
 
     private final String name;
     private final Process process;
@@ -42,24 +40,17 @@ final class LoadProcess implements AutoCloseable {
      * Starts it.
      *
      * @param name for messages
-     * @param heap as {@code -Xmx} takes it
-     */
-    static LoadProcess start(String name, String heap, Class<?> program, List<String> arguments)
-            throws IOException {
-        return start(name, heap, program, arguments, List.of());
-    }
-
-    /**
-     * As the other.
-     *
      * @param jars whose classes take the place of this program's
      */
-    static LoadProcess start(
-            String name, String heap, Class<?> program, List<String> arguments, List<Path> jars)
+    public static LoadProcess start(
+            String name,
+            List<String> jvmOptions,
+            Class<?> program,
+            List<String> arguments,
+            List<Path> jars)
             throws IOException {
         List<String> command =
-                new ArrayList<>(
-                        Programs.java(List.of("-Xmx" + heap), program.getName(), arguments));
+                new ArrayList<>(Programs.java(jvmOptions, program.getName(), arguments));
         int classPath = command.indexOf("-cp") + 1;
         jars.forEach(
                 jar -> command.set(classPath, jar + File.pathSeparator + command.get(classPath)));
@@ -73,12 +64,12 @@ final class LoadProcess implements AutoCloseable {
      *
      * @throws LoadFailure if it fails, or if it takes longer; it has ended then
      */
-    void awaitReady(Duration longest) throws IOException {
+    public void awaitReady(Duration longest) throws IOException {
         await(READY, longest);
     }
 
     /** Tells it what to measure. */
-    void tell(String line) throws IOException {
+    public void tell(String line) throws IOException {
         process.outputWriter(StandardCharsets.UTF_8).append(line).append('\n').flush();
     }
 
@@ -87,11 +78,16 @@ final class LoadProcess implements AutoCloseable {
      *
      * @throws LoadFailure if it fails, or if it takes longer; it has ended then
      */
-    Measurement awaitMeasurement(Duration longest) throws IOException {
+    public Measurement awaitMeasurement(Duration longest) throws IOException {
         return MeasurementText.parse(await(MEASURED, longest));
     }
 
-    private String await(String beginning, Duration longest) throws IOException {
+    /**
+     * Returns the rest of its next line that begins like that.
+     *
+     * @throws LoadFailure if it fails, or if it takes longer; it has ended then
+     */
+    public String await(String beginning, Duration longest) throws IOException {
         try (Bound bound = new Bound(longest, process::destroyForcibly)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(beginning)) {
