@@ -302,6 +302,18 @@ class GoldenFramesTest {
                         8,
                         true,
                         new LockRequest(name, 3, 0, "", LockMode.semaphore(5, 2))));
+        request(
+                "request.acquire.proxy",
+                ExtraTerms.NONE
+                        .with(ExtraTerm.HAND_OFF, 1)
+                        .addTo(
+                                new Request.Acquire(
+                                        session,
+                                        9,
+                                        8,
+                                        true,
+                                        new LockRequest(name, 3, 0, "")
+                                                .withCaching(true, List.of()))));
         response(
                 "response.wait_refused",
                 new Response.WaitRefused(

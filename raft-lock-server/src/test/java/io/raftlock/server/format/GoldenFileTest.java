@@ -33,8 +33,18 @@ class GoldenFileTest {
     @ParameterizedTest
     @EnumSource(Command.Kind.class)
     void everyCommandHasItsBytes(Command.Kind kind) throws IOException {
-        Entry entry = new Entry(1_000, List.of(Samples.command(kind)));
-        byte[] golden = golden("command-" + kind, EntryCodec.encode(entry));
+        assertHasItsBytes("command-" + kind, Samples.command(kind));
+    }
+
+    @Test
+    void aProxyHasItsBytes() throws IOException, DamagedSnapshotException {
+        assertHasItsBytes("command-proxy", Samples.proxy());
+        assertHasItsBytes("snapshot-6-proxies", Samples.withProxies());
+    }
+
+    private static void assertHasItsBytes(String name, Command command) throws IOException {
+        Entry entry = new Entry(1_000, List.of(command));
+        byte[] golden = golden(name, EntryCodec.encode(entry));
         assertThat(EntryCodec.encode(entry)).isEqualTo(golden);
         assertThat(EntryCodec.decode(ByteBuffer.wrap(golden), Formats.NEWEST)).isEqualTo(entry);
     }
@@ -55,11 +65,15 @@ class GoldenFileTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void theSnapshotHasItsBytes(int format) throws IOException, DamagedSnapshotException {
-        Snapshot snapshot = Samples.snapshot(format);
+        assertHasItsBytes(
+                format == 1 ? "snapshot" : "snapshot-" + format, Samples.snapshot(format));
+    }
+
+    private static void assertHasItsBytes(String name, Snapshot snapshot)
+            throws IOException, DamagedSnapshotException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         SnapshotCodec.write(snapshot, bytes);
-        byte[] golden =
-                golden(format == 1 ? "snapshot" : "snapshot-" + format, bytes.toByteArray());
+        byte[] golden = golden(name, bytes.toByteArray());
         assertThat(bytes.toByteArray()).isEqualTo(golden);
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden), Formats.NEWEST))
                 .isEqualTo(snapshot);
@@ -73,7 +87,8 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 6L;
+        // Beside those of the kinds: six formats of snapshots, and two files with proxies.
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 6L + 2;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

@@ -3,6 +3,8 @@ package io.raftlock.server.format;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -70,6 +72,8 @@ final class Samples {
     private static final LockRequest CACHED =
             new LockRequest(new LockName("c"), 3, 0, "why").withCaching(true, List.of(2L, 4L));
 
+    private static final ExtraTerms PROXY = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
+
     private Samples() {}
 
     static Command command(Command.Kind kind) {
@@ -135,6 +139,25 @@ final class Samples {
             case RESTART_GRACE -> new Command.RestartGrace(1L << 55, 10_000);
             case MALFORMED -> new Command.Malformed();
         };
+    }
+
+    /** An acquire on behalf of callers that wait in their client. */
+    static Command proxy() {
+        return new Command.Numbered(new Request.Acquire(SESSION, 7, 5, true, CACHED), PROXY);
+    }
+
+    /** A snapshot in which one proxy holds a lock and another waits for it. */
+    static Snapshot withProxies() {
+        Grant hold =
+                new Grant(
+                        new Claim(SESSION, 8, CACHED, PROXY),
+                        0x6006,
+                        120_000,
+                        0,
+                        new SpareTokens(0x7002, 4_094));
+        LockRecord lock =
+                new LockRecord(CACHED.name(), hold, List.of(new Claim(SESSION, 9, CACHED, PROXY)));
+        return new Snapshot(1, 2, 3, Snapshot.LIFETIMES_FORMAT, List.of(), List.of(lock));
     }
 
     private static LockRequest lockWithOptions() {

@@ -2,6 +2,8 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -183,6 +185,13 @@ final class BulkLog {
     Command acquire(SessionId session, LockRequest lock) {
         return next(
                 session, (id, number, upTo) -> new Request.Acquire(id, number, upTo, true, lock));
+    }
+
+    /** Returns the acquire that waits for a client's local queue. */
+    Command proxy(SessionId session, String name, long owner) {
+        return new Command.Numbered(
+                acquire(session, cached(name, owner)).request(),
+                ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1));
     }
 
     Command cancel(SessionId session, long acquire) {

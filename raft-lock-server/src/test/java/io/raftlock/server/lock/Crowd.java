@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 enum Crowd {
     HELD_MUTEXES,
     CACHED_MUTEXES,
+    PROXIES,
     WAITERS_OF_A_MUTEX,
     READERS,
     WAITING_READERS,
@@ -31,6 +32,7 @@ enum Crowd {
                 switch (this) {
                     case HELD_MUTEXES -> LockCrowds::heldMutexes;
                     case CACHED_MUTEXES -> LockCrowds::cachedMutexes;
+                    case PROXIES -> LockCrowds::proxies;
                     case WAITERS_OF_A_MUTEX -> LockCrowds::waitersOfAMutex;
                     case READERS -> LockCrowds::readers;
                     case WAITING_READERS -> LockCrowds::waitingReaders;

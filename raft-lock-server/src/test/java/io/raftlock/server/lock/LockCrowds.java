@@ -88,6 +88,29 @@ final class LockCrowds {
         meter.apply("close", SESSION_CLOSED, log.machine().closing(crowd).orElseThrow());
     }
 
+    /** One session holds many locks by proxies, and another waits for them by proxies. */
+    static void proxies(WorkMeter meter) {
+        BulkLog log = meter.log();
+        SessionId holder = log.open();
+        SessionId crowd = log.open();
+        log.applyAll(meter.size(), at -> log.proxy(holder, "m" + at, at));
+        log.applyAll(meter.size(), at -> log.proxy(crowd, "m" + at, at));
+
+        long token = meter.grant("take a free lock", log.proxy(holder, "a", 1));
+        meter.applyNotifying("recall", QUEUED, 1, log.proxy(crowd, "a", 1));
+        meter.apply("wait again", QUEUED, log.proxy(holder, "a", 2));
+        meter.applyNotifying(
+                "grant with a recall", RELEASED, 2, log.release(holder, mutex("a", 1), token));
+        meter.apply("cancel", CANCELLED, log.cancel(crowd, meter.size() / 2));
+
+        // The set waits for the crowd, any wait of which may pass it.
+        log.hold(crowd, mutex("s0", 1));
+        meter.apply("wait for a set", QUEUED, log.acquire(log.open(), set("s", 2, 1)));
+        meter.grant("pass the set", log.proxy(crowd, "s1", 1));
+        LeaderReads.measure(meter, A, crowd);
+        meter.apply("close", SESSION_CLOSED, log.machine().closing(crowd).orElseThrow());
+    }
+
     static void waitersOfAMutex(WorkMeter meter) {
         BulkLog log = meter.log();
         SessionId holder = log.open();

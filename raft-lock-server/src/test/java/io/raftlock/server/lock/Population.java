@@ -26,6 +26,7 @@ enum Population {
     MUTEXES_PASSED_TO_WAITERS,
     LEASES,
     CACHED_MUTEXES,
+    PROXIES,
     RECALLED_MUTEXES,
     FORCED_HOLDS_THAT_ENDED,
     READERS,
@@ -84,6 +85,12 @@ enum Population {
                     case LEASES ->
                             () -> log.acquireAll(count, at -> lease(name(at), at, LockMode.MUTEX));
                     case CACHED_MUTEXES -> () -> log.acquireAll(count, at -> cached(name(at), at));
+                    case PROXIES ->
+                            () -> {
+                                for (SessionId session : log.openAll(2, at -> "client")) {
+                                    log.applyAll(count / 2, at -> log.proxy(session, name(at), at));
+                                }
+                            };
                     case RECALLED_MUTEXES -> () -> forceRelease(log, count);
                     case FORCED_HOLDS_THAT_ENDED ->
                             () -> {

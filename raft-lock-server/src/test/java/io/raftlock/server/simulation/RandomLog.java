@@ -2,6 +2,8 @@ package io.raftlock.server.simulation;
 
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -75,7 +77,7 @@ final class RandomLog {
         LockMode.Kind kind = any(List.of(LockMode.Kind.values()));
         kind = oneIn(3) ? LockMode.Kind.MUTEX : kind;
         LockName name = name(kind);
-        boolean isCached = kind == LockMode.Kind.MUTEX && oneIn(10);
+        boolean isCached = kind == LockMode.Kind.MUTEX && oneIn(6);
         LockRequest lock =
                 new LockRequest(
                         name,
@@ -97,8 +99,10 @@ final class RandomLog {
                 oneIn(3)
                         ? lock.withCaching(isCached, List.of())
                         : lock.untimed().withCaching(isCached, inUse);
-        return Command.of(
-                new Request.Acquire(session, ++lastNumber, acknowledged(), !oneIn(6), lock));
+        boolean isProxy = isCached && oneIn(2);
+        return new Command.Numbered(
+                new Request.Acquire(session, ++lastNumber, acknowledged(), !oneIn(6), lock),
+                isProxy ? ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1) : ExtraTerms.NONE);
     }
 
     private LockMode mode(LockMode.Kind kind) {
