@@ -7,8 +7,8 @@ import io.raftlock.chaos.history.RunHistory;
 
 /**
  * A harmless fault does not end a leadership. Ignores faults that overlap others or a stall of the
- * machine. If the schedule requires a steady leader, every election that no stall explains is a
- * violation.
+ * machine. If the schedule requires a steady leader, every election that the machine does not
+ * explain is a violation.
  */
 final class SteadyLeaderCheck extends Check {
     /** How long after another fault an election can still be its effect. */
@@ -28,7 +28,7 @@ final class SteadyLeaderCheck extends Check {
         if (evidence.settings().steadyLeader()) {
             findings.examined(history.faults().size());
             Disruptions.of(history).elections().stream()
-                    .filter(election -> !election.followsStall())
+                    .filter(election -> !election.isExcused())
                     .forEach(
                             election ->
                                     findings.add(
@@ -65,7 +65,9 @@ final class SteadyLeaderCheck extends Check {
                 history.faults().stream()
                         .filter(other -> other.began().step() != fault.began().step())
                         .noneMatch(other -> other.touches(from, fault.endedNanos()));
-        return isOnly && history.stalls().within(from, fault.endedNanos()).isZero();
+        return isOnly
+                && history.stalls().within(from, fault.endedNanos()).isZero()
+                && !history.wasOverloaded(from, fault.endedNanos());
     }
 
     private static void check(FaultInterval fault, RunHistory history, Findings findings) {

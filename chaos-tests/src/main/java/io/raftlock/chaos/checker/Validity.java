@@ -128,8 +128,8 @@ public record Validity(List<String> reasons) {
             reasons.add("faults were aimed at the leader, and it never changed");
         }
         if (evidence.settings().steadyLeader()
-                && Disruptions.of(evidence.history()).electionsAfterStalls() > 0) {
-            reasons.add("the leader had to stay, but the machine stalled and it changed");
+                && Disruptions.of(evidence.history()).excusedElections() > 0) {
+            reasons.add("the leader had to stay, but changed on a stalled or overloaded machine");
         }
     }
 

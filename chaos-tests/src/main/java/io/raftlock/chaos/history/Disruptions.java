@@ -24,9 +24,9 @@ public record Disruptions(long connections, List<Election> elections) {
      * A rise of the highest term.
      *
      * @param seen first report of the new term
-     * @param followsStall whether the machine had stalled for long enough to explain it
+     * @param isExcused whether a stall or an overload of the machine may have caused it
      */
-    public record Election(long termBefore, NodeSeen seen, boolean followsStall) {}
+    public record Election(long termBefore, NodeSeen seen, boolean isExcused) {}
 
     public Disruptions {
         elections = List.copyOf(elections);
@@ -59,22 +59,27 @@ public record Disruptions(long connections, List<Election> elections) {
         for (NodeSeen seen : history.all(NodeSeen.class).toList()) {
             long at = seen.atNanos();
             if (seen.term() > term && at >= from && at < to) {
-                long stalledMillis = history.stalls().within(at - CAUSE_NANOS, at).toMillis();
-                elections.add(new Election(term, seen, stalledMillis >= LEAST_STALL_MILLIS));
+                elections.add(
+                        new Election(term, seen, wasMachineSlow(history, at - CAUSE_NANOS, at)));
             }
             term = Math.max(term, seen.term());
         }
         return elections;
     }
 
-    /** Returns the number of elections that a stall of the machine explains. */
-    public long electionsAfterStalls() {
-        return elections.stream().filter(Election::followsStall).count();
+    private static boolean wasMachineSlow(RunHistory history, long fromNanos, long toNanos) {
+        return history.stalls().within(fromNanos, toNanos).toMillis() >= LEAST_STALL_MILLIS
+                || history.wasOverloaded(fromNanos, toNanos);
+    }
+
+    /** Returns the number of elections that the machine may have caused. */
+    public long excusedElections() {
+        return elections.stream().filter(Election::isExcused).count();
     }
 
     @Override
     public String toString() {
-        return "%,d connections reset or closed, %,d elections (%,d after a stall of the machine)"
-                .formatted(connections, elections.size(), electionsAfterStalls());
+        return "%,d connections reset or closed, %,d elections (%,d on a stalled or overloaded machine)"
+                .formatted(connections, elections.size(), excusedElections());
     }
 }

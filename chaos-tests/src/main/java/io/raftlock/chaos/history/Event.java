@@ -281,5 +281,8 @@ public sealed interface Event {
          * Kind of the events that report that such a node refused to start, with its last log line.
          */
         public static final String REFUSED = "refused";
+
+        /** Kind of the events that report each second in which the machine is overloaded. */
+        public static final String OVERLOAD = "overload";
     }
 }

@@ -173,6 +173,13 @@ public final class RunHistory {
         return stalls;
     }
 
+    /** Whether the machine was overloaded at some time in a period. */
+    public boolean wasOverloaded(long fromNanos, long toNanos) {
+        return all(Event.Noted.class)
+                .filter(noted -> noted.kind().equals(Event.Noted.OVERLOAD))
+                .anyMatch(noted -> noted.atNanos() >= fromNanos && noted.atNanos() <= toNanos);
+    }
+
     /** Returns when a phase began, or empty if the run did not reach it. */
     public OptionalLong beganNanos(Event.Phase phase) {
         return all(Event.PhaseBegan.class)

@@ -10,6 +10,8 @@ import io.raftlock.chaos.report.Progress;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Step;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -32,6 +34,7 @@ final class Driver {
     private static final Duration STOP_BOUND = Duration.ofSeconds(15);
     private static final Duration SWEEP_BOUND = Duration.ofSeconds(30);
     private static final Duration GRACE = Duration.ofSeconds(20);
+    private static final int MAX_LOAD_PER_PROCESSOR = 6;
 
     private final RunProcesses processes;
     private final Schedule schedule;
@@ -231,9 +234,26 @@ final class Driver {
         if (now - nextSecondNanos >= 0) {
             nextSecondNanos = now + SECOND_NANOS;
             watchdog.look(now, timeline.hit());
+            noteOverload(now);
             show(now);
         }
         LockSupport.parkNanos(TICK_NANOS);
+    }
+
+    /**
+     * Overload delays every step of a node, but not a thread that only sleeps, so it is no stall.
+     */
+    private void noteOverload(long nowNanos) {
+        OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
+        double load = machine.getSystemLoadAverage();
+        if (load > MAX_LOAD_PER_PROCESSOR * machine.getAvailableProcessors()) {
+            recorder.accept(
+                    new Event.Noted(
+                            nowNanos,
+                            Event.Noted.OVERLOAD,
+                            "machine",
+                            "load average %.1f".formatted(load)));
+        }
     }
 
     private void show(long nowNanos) {

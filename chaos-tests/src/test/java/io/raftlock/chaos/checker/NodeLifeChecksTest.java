@@ -139,15 +139,17 @@ class NodeLifeChecksTest {
                 .contains("term 3 after 2", "CLOSE");
         assertThat(Disruptions.of(run.evidence().history()))
                 .asString()
-                .startsWith("12 connections reset or closed, 1 elections (0 after");
+                .startsWith("12 connections reset or closed, 1 elections (0 on");
     }
 
     @Test
-    void anElectionAfterAStallMakesSuchARunInvalidInstead() {
+    void anElectionAfterAStallOrInAnOverloadMakesSuchARunInvalidInstead() {
         run.seen("n2", "LEADER", 2, 9, "", 500)
                 .fault(0, "RESET", "n2", 1_000, 1_100, Disruptions.proof(7))
                 .event(new Event.MachineStalled(1_000 * MILLI, Event.Part.PROCESSORS, 700 * MILLI))
-                .seen("n3", "LEADER", 3, 9, "", 2_000);
+                .seen("n3", "LEADER", 3, 9, "", 2_000)
+                .event(new Noted(8_000 * MILLI, Noted.OVERLOAD, "machine", ""))
+                .seen("n1", "LEADER", 4, 9, "", 9_000);
 
         assertThat(new SteadyLeaderCheck().check(run.evidence(STEADY))).isEmpty();
         assertThat(Validity.of(run.evidence(STEADY)).reasons())
