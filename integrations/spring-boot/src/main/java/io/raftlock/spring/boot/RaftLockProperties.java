@@ -55,19 +55,38 @@ record RaftLockProperties(
      *     it. Zero turns local hand-off off.
      * @param maxTime For how long it is. Required with max-turns.
      */
-    record LocalHandOff(@DefaultValue("0") int maxTurns, @DefaultValue("0s") Duration maxTime) {
+    record LocalHandOff(@Nullable Integer maxTurns, @Nullable Duration maxTime) {
 
         void applyTo(RaftLockClient.Builder builder, Duration cacheFor) {
-            if (maxTurns > 0 && cacheFor.isZero()) {
+            if (maxTurns == null) {
+                if (maxTime != null) {
+                    throw invalid(
+                            "local-hand-off.max-time",
+                            maxTime,
+                            "set raft-lock.local-hand-off.max-turns as well");
+                }
+                return;
+            }
+            int turns = maxTurns;
+            if (turns < 0) {
+                throw invalid("local-hand-off.max-turns", turns, "it must not be negative");
+            }
+            if (turns == 0) {
+                return;
+            }
+            if (maxTime == null) {
                 throw invalid(
                         "local-hand-off.max-turns",
-                        maxTurns,
+                        turns,
+                        "set raft-lock.local-hand-off.max-time as well");
+            }
+            set("local-hand-off.max-time", maxTime, time -> builder.localHandOff(turns, time));
+            if (cacheFor.isZero()) {
+                throw invalid(
+                        "local-hand-off.max-turns",
+                        turns,
                         "local hand-off works only for cached locks: set raft-lock.cache-for as well");
             }
-            if (maxTurns < 0) {
-                throw invalid("local-hand-off.max-turns", maxTurns, "it must not be negative");
-            }
-            set("local-hand-off.max-time", maxTime, time -> builder.localHandOff(maxTurns, time));
         }
     }
 

@@ -130,9 +130,11 @@ class ClientPropertiesTest {
                 "raft-lock.when-unavailable=local | is for single acquires",
                 "raft-lock.when-unavailable=panic | panic",
                 "raft-lock.cache-for=-1s | cacheFor",
-                "raft-lock.local-hand-off.max-turns=16 | set raft-lock.cache-for as well",
+                "raft-lock.local-hand-off.max-turns=16 | set raft-lock.local-hand-off.max-time as well",
+                "raft-lock.local-hand-off.max-time=1s | set raft-lock.local-hand-off.max-turns as well",
+                "raft-lock.local-hand-off.max-turns=16 --raft-lock.local-hand-off.max-time=1s | set raft-lock.cache-for as well",
                 "raft-lock.local-hand-off.max-turns=-1 | must not be negative",
-                "raft-lock.local-hand-off.max-time=-1s | maxTime of localHandOff must be positive",
+                "raft-lock.local-hand-off.max-turns=16 --raft-lock.local-hand-off.max-time=-1s | maxTime of localHandOff must be positive",
                 "raft-lock.tls.authority=no.pem | raft-lock.tls: no.pem does not exist",
                 "raft-lock.tls.store=no.p12 | raft-lock.tls: no.p12 does not exist",
                 "raft-lock.tls.certificate=billing.pem | but raft-lock.tls.key is not",
@@ -146,7 +148,7 @@ class ClientPropertiesTest {
                                 new SpringApplicationBuilder(Program.class)
                                         .web(WebApplicationType.NONE)
                                         .properties(TestNode.property())
-                                        .run("--" + property))
+                                        .run(("--" + property).split(" ")))
                 .isNotNull();
 
         assertThat(output)
