@@ -15,7 +15,8 @@ final class DeadlockText {
     private DeadlockText() {}
 
     /** Names the locks and owners of a cycle, the last of which is the one that asks. */
-    static String of(List<Deadlocks.Link> cycle, Function<SessionId, ClientMetadata> clients) {
+    static String of(
+            List<Deadlocks.Link> cycle, Function<SessionId, ClientMetadata> clients, Rules rules) {
         StringBuilder text = new StringBuilder("waiting would never end: ");
         int last = cycle.size() - 1;
         for (int at = 0; at <= last; at++) {
@@ -26,15 +27,17 @@ final class DeadlockText {
             Deadlocks.Link link = cycle.get(at);
             text.append(shortened(link.lock().value()))
                     .append(link.isHold() ? " is held by " : " was asked for earlier by ")
-                    .append(at == last ? "this owner" : owner(link.by(), clients))
+                    .append(at == last ? "this owner" : owner(link.by(), clients, rules))
                     .append(at == last ? "" : ", who waits: ");
         }
         return cut(text.toString());
     }
 
-    private static String owner(Claim claim, Function<SessionId, ClientMetadata> clients) {
+    private static String owner(
+            Claim claim, Function<SessionId, ClientMetadata> clients, Rules rules) {
         ClientMetadata client = clients.apply(claim.session());
-        return shortened(client.name())
+        boolean isUnnamed = client.name().isEmpty() && rules.describesUnnamedClients();
+        return (isUnnamed ? "a client" : shortened(client.name()))
                 + " on "
                 + shortened(client.host())
                 + " (pid "

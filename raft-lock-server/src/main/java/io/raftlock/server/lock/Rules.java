@@ -86,6 +86,11 @@ final class Rules {
         return isFormat6();
     }
 
+    /** Before format 6, the text of a deadlock has a gap where a client has no name. */
+    boolean describesUnnamedClients() {
+        return isFormat6();
+    }
+
     /** Before format 6, revoking a right checks the sessions of all users. */
     boolean revokesPerUser() {
         return isFormat6();

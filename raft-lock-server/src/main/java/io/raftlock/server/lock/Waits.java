@@ -70,7 +70,8 @@ final class Waits {
         }
         return cycle.isEmpty()
                 ? null
-                : new Outcome.Refused(ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client));
+                : new Outcome.Refused(
+                        ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client, rules));
     }
 
     /** Breaks the deadlocks that a semaphore closes by losing permits: each has a holder of it. */

@@ -15,6 +15,8 @@ import io.raftlock.protocol.SessionSecret;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
@@ -82,6 +84,18 @@ class DeadlockTest {
 
     private static boolean isDeadlock(Outcome outcome) {
         return outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DEADLOCK;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 'y is held by  on '", "6, 'y is held by a client on '"})
+    void aClientWithoutANameIsDescribedSinceFormat6(int format, String text) {
+        TestLog old = TestLog.inFormat(format);
+        TestSession one = old.open("");
+        TestSession other = old.open("");
+        old.applyEntry(one.acquire("x", 1), other.acquire("y", 1));
+        old.apply(other.acquireUntimed(1, LockMode.MUTEX, "x"));
+        Outcome refused = old.apply(one.acquireUntimed(1, LockMode.MUTEX, "y"));
+        assertThat(((Outcome.Refused) refused).message()).contains(text);
     }
 
     @Test
