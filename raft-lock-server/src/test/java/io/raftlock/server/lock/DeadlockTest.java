@@ -95,7 +95,7 @@ class DeadlockTest {
         old.applyEntry(one.acquire("x", 1), other.acquire("y", 1));
         old.apply(other.acquireUntimed(1, LockMode.MUTEX, "x"));
         Outcome refused = old.apply(one.acquireUntimed(1, LockMode.MUTEX, "y"));
-        assertThat(((Outcome.Refused) refused).message()).contains(text);
+        assertThat(((Outcome.Refused) refused).detail()).contains(text);
     }
 
     @Test
