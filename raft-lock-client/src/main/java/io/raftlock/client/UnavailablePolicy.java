@@ -19,7 +19,7 @@ public enum UnavailablePolicy {
      * client wait for the holder, also when the cluster is back.
      *
      * <p>The acquire fails nevertheless if another thread of this client has the lock from the
-     * cluster, or had it and has not been told of the loss.
+     * cluster, waits for the cluster to grant it, or had it and has not been told of the loss.
      *
      * <p>Only for {@link DistributedLock#lockWith} and {@link DistributedLock#tryLock(Duration,
      * AcquireOptions)} of single locks that have one holder.

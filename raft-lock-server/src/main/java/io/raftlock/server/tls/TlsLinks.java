@@ -64,7 +64,9 @@ public final class TlsLinks {
                     log.notConnected(
                             node,
                             TlsFailure.sentence(handshake.cause())
-                                    + (isClosed ? ", as one without TLS does" : ""));
+                                    + (isClosed
+                                            ? ", as a node does that is starting, stopping or without TLS"
+                                            : ""));
                 }
             }
             ctx.fireUserEventTriggered(event);
