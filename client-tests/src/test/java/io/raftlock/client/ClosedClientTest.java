@@ -6,6 +6,9 @@ import org.junit.jupiter.api.Test;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -23,6 +26,17 @@ class ClosedClientTest extends SimulatedClient {
         }
         assertThat(closed.get()).isNull();
         assertThat(grant().isHeld()).isTrue();
+    }
+
+    @Test
+    void aGrantThatItsCallerSeesOnlyAfterTheCloseReportsTheClosedClient() {
+        List<Runnable> callbacks = new ArrayList<>();
+        RaftLockClient slow = build(builder().callbackExecutor(callbacks::add), 3);
+        CompletableFuture<LockGrant> granted = slow.lock("k").acquireAsync();
+        loop.advance(PERIOD);
+        close(slow);
+        List.copyOf(callbacks).forEach(Runnable::run);
+        assertThat(failureOf(granted)).hasMessageStartingWith("this client is closed");
     }
 
     /** All parts of a client lead to its listeners. */

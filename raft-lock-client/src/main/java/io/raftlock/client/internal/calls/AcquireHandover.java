@@ -116,6 +116,7 @@ final class AcquireHandover {
      * Returns what was granted, or nothing if its maxHold was over before this thread ran.
      *
      * @throws SessionExpiredException if the session was lost before this thread ran
+     * @throws IllegalStateException if the client was closed before this thread ran
      * @throws LockLostException if an operator freed the lock before this thread ran
      */
     static Optional<Hold> stillHeld(CallPromise<Optional<Hold>> promise) {
@@ -126,6 +127,9 @@ final class AcquireHandover {
         }
         if (lost == LossReason.MAX_HOLD_REACHED) {
             return Optional.empty();
+        }
+        if (lost == LossReason.CLIENT_CLOSED) {
+            throw Errors.closed();
         }
         if (lost == LossReason.FORCED) {
             throw hold.get().lostException(lost);

@@ -133,6 +133,11 @@ final class LocalHolds implements Lender {
     }
 
     @Override
+    public LossReason leaseEnd() {
+        return LossReason.CLIENT_CLOSED;
+    }
+
+    @Override
     public String explanation(LossReason lost) {
         return "";
     }

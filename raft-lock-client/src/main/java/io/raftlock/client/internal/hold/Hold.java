@@ -276,7 +276,7 @@ public final class Hold {
         if (stateAt(now) instanceof State.Over over) {
             return over.lost;
         }
-        return lender.isLeaseLive(now) ? null : LossReason.LEASE_RAN_OUT;
+        return lender.isLeaseLive(now) ? null : lender.leaseEnd();
     }
 
     /** Whether its owner ended the hold before it was lost. */

@@ -10,6 +10,9 @@ public interface Lender {
     /** Returns for how long it is, at least. Any thread. */
     long leaseLeftNanos(long nowNanos);
 
+    /** Returns why the lease is over. Any thread. */
+    LossReason leaseEnd();
+
     /** Returns what the cluster has said of the loss, or an empty text. Any thread. */
     String explanation(LossReason lost);
 

@@ -122,6 +122,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return current == null ? 0 : current.lease.leftNanos(nowNanos);
     }
 
+    /** The end of a session ends its lease before its holds, which must agree on the reason. */
+    @Override
+    public LossReason leaseEnd() {
+        return Objects.requireNonNullElse(ended, LossReason.LEASE_RAN_OUT);
+    }
+
     /** Returns why the session ended, or null. Any thread. */
     @Nullable LossReason ended() {
         return ended;

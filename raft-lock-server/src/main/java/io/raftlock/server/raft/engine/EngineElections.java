@@ -1,9 +1,12 @@
 package io.raftlock.server.raft.engine;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.util.Utils;
 
 import java.lang.reflect.AccessibleObject;
@@ -14,16 +17,18 @@ import java.util.concurrent.locks.Lock;
 
 /**
  * Lets a JRaft node's election timeouts end early. The engine has no API for that: its {@code
- * TimeoutNow} skips the pre-vote. Nothing here does more than the engine's own timers would do
- * later. For any thread that may block.
+ * TimeoutNow} skips the pre-vote. Nothing here does more than the engine's own timers or its
+ * shutdown would do. For any thread that may block.
  */
 public final class EngineElections implements ElectionControl {
     private final Node node;
     private final Lock writeLock;
     private final Field term;
+    private final Field ballotBox;
     private final Field lastLeaderTimestamp;
     private final Method handleElectionTimeout;
     private final Method handleVoteTimeout;
+    private final Method stepDown;
 
     /**
      * Looks up the engine's private members.
@@ -35,9 +40,14 @@ public final class EngineElections implements ElectionControl {
         try {
             writeLock = (Lock) open(NodeImpl.class.getDeclaredField("writeLock")).get(node);
             term = open(NodeImpl.class.getDeclaredField("currTerm"));
+            ballotBox = open(NodeImpl.class.getDeclaredField("ballotBox"));
             lastLeaderTimestamp = open(NodeImpl.class.getDeclaredField("lastLeaderTimestamp"));
             handleElectionTimeout = open(NodeImpl.class.getDeclaredMethod("handleElectionTimeout"));
             handleVoteTimeout = open(NodeImpl.class.getDeclaredMethod("handleVoteTimeout"));
+            stepDown =
+                    open(
+                            NodeImpl.class.getDeclaredMethod(
+                                    "stepDown", long.class, boolean.class, Status.class));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of JRaft is not supported", e);
         }
@@ -81,6 +91,40 @@ public final class EngineElections implements ElectionControl {
     public void abandonVote() {
         boolean isFollower = locked(() -> node.getLeaderId() == null && expire());
         call(() -> (isFollower ? handleElectionTimeout : handleVoteTimeout).invoke(node));
+    }
+
+    /** Returns how many entries of its log the node has not applied; 0 unless it leads. */
+    public long unappliedEntries() {
+        return locked(
+                () ->
+                        node.getNodeState() == State.STATE_LEADER
+                                ? node.getLastLogIndex() - node.getLastAppliedLogIndex()
+                                : 0);
+    }
+
+    /**
+     * Steps down and names a successor, if the node leads that term and a majority has its whole
+     * log. The engine refuses a regular transfer until the term's first entry is applied.
+     *
+     * @return whether it has stepped down
+     */
+    public boolean resignIfReplicated(long ledTerm) {
+        return locked(
+                () -> {
+                    if (node.getNodeState() != State.STATE_LEADER
+                            || term.getLong(node) != ledTerm
+                            || committedIndex() < node.getLastLogIndex()) {
+                        return false;
+                    }
+                    Status why = new Status(RaftError.ETRANSFERLEADERSHIP, "behind in applying");
+                    stepDown.invoke(node, ledTerm, true, why);
+                    return true;
+                });
+    }
+
+    /** The node's own method returns only what the state machine's thread has seen. */
+    private long committedIndex() throws IllegalAccessException {
+        return ((BallotBox) ballotBox.get(node)).getLastCommittedIndex();
     }
 
     private boolean expire() throws IllegalAccessException {

@@ -1,6 +1,9 @@
 package io.raftlock.server.raft.group;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.engine.EngineElections;
@@ -16,7 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Holds an early election, on a thread of its own, when the transport reports a crash. */
+/** Runs an {@link EarlyElection} and a {@link ReplayHandover} when they are due, on one thread. */
 final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
@@ -25,14 +28,31 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
 
     /** Must be created before the server handles requests. */
     LeaderWatch(Node node, NettyRpcServer server, TransportSettings transport) {
+        EngineElections engine = new EngineElections(node);
+        ReplayHandover handover = new ReplayHandover(engine, this);
         EarlyElection election =
                 new EarlyElection(
                         node.getNodeId().getPeerId(),
-                        new EngineElections(node),
+                        engine,
                         node.getOptions().getElectionTimeoutMs(),
                         this);
         detector = new CrashDetector(transport, peer -> schedule(() -> election.crashed(peer), 0));
-        server.reportLeadersTo(detector);
+        server.reportLeadersTo(detector, () -> schedule(handover::followed, 0));
+        node.addReplicatorStateListener(new Elected(() -> schedule(handover::elected, 0)));
+    }
+
+    /** Tells of a won election without the state machine's thread, which may be far behind. */
+    private record Elected(Runnable action) implements Replicator.ReplicatorStateListener {
+        @Override
+        public void onCreated(PeerId follower) {
+            action.run();
+        }
+
+        @Override
+        public void onError(PeerId follower, Status status) {}
+
+        @Override
+        public void onDestroyed(PeerId follower) {}
     }
 
     @Override
@@ -53,7 +73,7 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException failure) {
-            LOG.warn("An early election failed: the election timeout applies", failure);
+            LOG.warn("A step of an election failed: the engine's own timeouts apply", failure);
         }
     }
 

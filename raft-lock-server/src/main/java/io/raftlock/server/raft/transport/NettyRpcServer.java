@@ -142,9 +142,13 @@ public final class NettyRpcServer implements RpcServer {
         members = new SenderFilter(nodes);
     }
 
-    /** Tells the detector from now on of each connection that brings append requests. */
-    public void reportLeadersTo(CrashDetector detector) {
-        leaders = detector::watch;
+    /** Tells both from now on of each connection that brings append requests. */
+    public void reportLeadersTo(CrashDetector detector, Runnable onLeader) {
+        leaders =
+                (sender, connection) -> {
+                    detector.watch(sender, connection);
+                    onLeader.run();
+                };
     }
 
     /** Must be called with the last entry of each snapshot that this node has loaded. */

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.raftlock.server.lock.Command;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.Tuning;
 import io.raftlock.server.raft.engine.EngineElections;
@@ -26,7 +27,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** With an election timeout of an hour, every election here is an early one. */
@@ -77,6 +80,42 @@ class CrashedLeaderTest {
         group.faults = LinkFaults.NONE;
 
         assertThat(group.leaderId()).isEqualTo(complete);
+    }
+
+    @Test
+    void aWinnerThatIsFarBehindInApplyingHandsLeadershipOver() throws Exception {
+        start(3);
+        String leader = group.leaderId();
+        String behind = followers().get(0);
+        String other = followers().get(1);
+        CountDownLatch reading = new CountDownLatch(1);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        RaftGroup stuck = group.nodes.get(behind);
+        new Thread(
+                        () ->
+                                stuck.read(
+                                        state -> {
+                                            reading.countDown();
+                                            done.join();
+                                            return true;
+                                        }))
+                .start();
+        try {
+            reading.await();
+            for (int entry = 0; entry < ReplayHandover.MAX_BACKLOG + 10; entry++) {
+                group.perform(new Command.Stamp());
+            }
+            // With the longer log, it is the only one that can win.
+            withholdEntriesFrom(other);
+            group.openSession();
+            group.halt(leader);
+            group.faults = LinkFaults.NONE;
+            assertThat(group.leaderId()).isEqualTo(other);
+            group.openSession();
+        } finally {
+            done.complete(null);
+        }
+        group.awaitEqualStates();
     }
 
     /** The engine names a successor as it shuts down, which competes with the early election. */
