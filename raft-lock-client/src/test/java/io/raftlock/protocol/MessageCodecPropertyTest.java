@@ -114,7 +114,7 @@ class MessageCodecPropertyTest {
             @ForAll("requests") Request request,
             @ForAll("responses") Response response,
             @ForAll("ignorableFields") SortedMap<Integer, byte[]> fields,
-            @ForAll @IntRange(min = 128, max = 254) int required) {
+            @ForAll @IntRange(min = 129, max = 254) int required) {
         fields.put(required, new byte[] {1});
         fields.put(255, new byte[0]);
         assertThat(MessageCodec.decodeRequest(bytes(request, fields)))
@@ -171,8 +171,8 @@ class MessageCodecPropertyTest {
             @ForAll @IntRange(max = 255) int first,
             @ForAll @IntRange(max = 255) int second) {
         ByteBuf bytes = bytes(response, new TreeMap<>());
-        OptionalFields.write(bytes, Math.max(first, second), new byte[] {1});
-        OptionalFields.write(bytes, Math.min(first, second), new byte[] {1});
+        OptionalFields.write(bytes, Math.max(first, second), new byte[Long.BYTES]);
+        OptionalFields.write(bytes, Math.min(first, second), new byte[Long.BYTES]);
         assertThatThrownBy(() -> MessageCodec.decodeResponse(bytes))
                 .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining("out of order");

@@ -34,20 +34,20 @@ class OptionalFieldsTest {
     }
 
     @Test
-    void aFieldFrom128OnIsRefusedAndTheConnectionStays() {
+    void anUnknownFieldFrom128OnIsRefusedAndTheConnectionStays() {
         client.ask(new Request.Hello(1, 2));
-        send(new Request.Status(), 128, 0, 1, 9);
+        send(new Request.Status(), 255, 0, 1, 9);
         assertThat(client.push())
                 .isEqualTo(
                         new Response.Refused(
                                 ErrorCode.UNSUPPORTED_VERSION,
-                                "this node does not know field 128 of STATUS: upgrade the node"));
+                                "this node does not know field 255 of STATUS: upgrade the node"));
         assertThat(client.ask(new Request.Status())).isInstanceOf(Response.NodeStatus.class);
     }
 
     @Test
     void aRefusedHelloCanBeSentAgainWithoutTheField() {
-        send(new Request.Hello(1, 2), 128, 0, 0);
+        send(new Request.Hello(1, 2), 255, 0, 0);
         assertThat(client.push()).isInstanceOf(Response.Refused.class);
         assertThat(client.ask(new Request.Hello(1, 2))).isEqualTo(new Response.Welcome(2, "n1"));
     }
