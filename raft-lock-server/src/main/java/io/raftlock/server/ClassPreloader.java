@@ -38,14 +38,8 @@ final class ClassPreloader {
 
     private ClassPreloader() {}
 
-    /** Starts a thread that loads the classes. The node can serve meanwhile, if more slowly. */
-    static void loadInBackground() {
-        Thread thread =
-                new Thread(
-                        () -> load(ClassPreloader.class.getClassLoader(), ONE_OF_EACH_JAR),
-                        "class-preloader");
-        thread.setDaemon(true);
-        thread.start();
+    static void load() {
+        load(ClassPreloader.class.getClassLoader(), ONE_OF_EACH_JAR);
     }
 
     /** Loads all classes from the jars that contain the given ones. Skips classes outside jars. */

@@ -178,7 +178,7 @@ public final class RaftLockServer implements AutoCloseable {
                 EntryObserver.onClassPath(),
                 clock::clusterMillis);
         if (config.members().size() > 1) {
-            ClassPreloader.loadInBackground();
+            WarmUp.start();
         }
         LOG.info(
                 "node {} of cluster {} serves clients at {}, peers at {}, with data in {}",

@@ -30,7 +30,7 @@ public final class Recipes {
 
     /** As {@code scripts/raft-lock} starts a node. */
     private static final List<String> NODE_OPTIONS =
-            List.of("-XX:+UseSerialGC", "-XX:-UsePerfData");
+            List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:MetaspaceSize=128m");
 
     static final int SERVERS = 3;
 

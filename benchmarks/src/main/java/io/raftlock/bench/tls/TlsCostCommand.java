@@ -36,7 +36,12 @@ public final class TlsCostCommand implements Callable<Integer> {
 
     /** As scripts/raft-lock starts a node. */
     private static final List<String> JVM_FLAGS =
-            List.of("-Xms128m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:-UsePerfData");
+            List.of(
+                    "-Xms128m",
+                    "-Xmx512m",
+                    "-XX:+UseSerialGC",
+                    "-XX:-UsePerfData",
+                    "-XX:MetaspaceSize=128m");
 
     @Option(
             names = "--callers",

@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.engine;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** What JRaft has once per JVM: settings, storage options and thread pools. */
 public final class Engine {
@@ -55,6 +57,9 @@ public final class Engine {
     static final Map<String, String> JRAFT_PROPERTIES =
             Map.of(
                     "jraft.rpc.closure.threadpool.size.max", "500",
+                    // Each thread that has ever sent entries would keep its buffers, each as large
+                    // as the largest request: megabytes that no limit counts.
+                    "jraft.max_collector_size_per_thread", "0",
                     // With more threads, each timer that is due wakes a second one, which then
                     // waits for the next.
                     "jraft.timer.global_scheduler_workers", "1",
@@ -81,6 +86,18 @@ public final class Engine {
             registerStorageOptions();
             isStoragePrepared = true;
         }
+    }
+
+    /** Builds the reflection tables that the engine needs for the responses in an election. */
+    public static void warmUp() {
+        Stream.of(
+                        RpcRequests.RequestVoteResponse.getDefaultInstance(),
+                        RpcRequests.AppendEntriesResponse.getDefaultInstance(),
+                        RpcRequests.TimeoutNowResponse.getDefaultInstance())
+                .forEach(
+                        response -> {
+                            Object unused = response.getDescriptorForType();
+                        });
     }
 
     private static void setDefault(String property, String value) {

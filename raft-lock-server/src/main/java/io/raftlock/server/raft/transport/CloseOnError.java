@@ -23,13 +23,18 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.info("Raft connection {} lost: {}", ctx.channel(), cause.toString());
+            // Not the channel itself: the first text of one takes 30 ms, on the thread that has to
+            // notice a leader's crash.
+            LOG.info(
+                    "Raft connection with {} lost: {}",
+                    ctx.channel().remoteAddress(),
+                    cause.toString());
         } else if (cause instanceof DecoderException) {
             Throwable reason = cause.getCause() == null ? cause : cause.getCause();
             CLOSED.close(ctx.channel(), "a frame is not valid: " + reason.getMessage());
             return;
         } else {
-            LOG.error("Raft connection {} failed", ctx.channel(), cause);
+            LOG.error("Raft connection with {} failed", ctx.channel().remoteAddress(), cause);
         }
         Sockets.close(ctx.channel());
     }

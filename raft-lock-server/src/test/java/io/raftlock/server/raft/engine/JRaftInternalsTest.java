@@ -19,6 +19,7 @@ import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.ThreadId;
+import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.google.protobuf.ByteString;
 
@@ -88,7 +89,10 @@ class JRaftInternalsTest {
 
     @Test
     void thePropertiesThatEngineSetsAreRead() throws IOException {
-        String readers = constants(RpcUtils.class) + constants(DefaultRaftTimerFactory.class);
+        String readers =
+                constants(RpcUtils.class)
+                        + constants(Utils.class)
+                        + constants(DefaultRaftTimerFactory.class);
         assertThat(Engine.JRAFT_PROPERTIES.keySet())
                 .as("Engine.JRAFT_PROPERTIES")
                 .allMatch(readers::contains);

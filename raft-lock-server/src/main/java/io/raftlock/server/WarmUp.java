@@ -1,0 +1,36 @@
+package io.raftlock.server;
+
+import io.raftlock.server.memory.LeaderWarmUp;
+import io.raftlock.server.raft.engine.Engine;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Prepares the JVM for a first election, so that the new leader serves sooner. */
+final class WarmUp {
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
+
+    private WarmUp() {}
+
+    /** Starts the warm-up on a thread of its own, once. The node can serve meanwhile. */
+    static void start() {
+        if (STARTED.compareAndSet(false, true)) {
+            Thread thread = new Thread(WarmUp::run, "warm-up");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private static void run() {
+        try {
+            Engine.warmUp();
+            LeaderWarmUp.run();
+            ClassPreloader.load();
+        } catch (Exception | LinkageError failure) {
+            LOG.debug("The warm-up has failed, so the first election takes longer", failure);
+        }
+    }
+}
