@@ -4,6 +4,7 @@ import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.schedule.FaultKind;
 
 /**
  * A harmless fault does not end a leadership. Ignores faults that overlap others or a stall of the
@@ -65,9 +66,11 @@ final class SteadyLeaderCheck extends Check {
                 history.faults().stream()
                         .filter(other -> other.began().step() != fault.began().step())
                         .noneMatch(other -> other.touches(from, fault.endedNanos()));
-        return isOnly
-                && history.stalls().within(from, fault.endedNanos()).isZero()
-                && !history.wasOverloaded(from, fault.endedNanos());
+        // On an overloaded machine, a refused follower may take an election timeout to reconnect.
+        boolean isExcused =
+                fault.kind().equals(FaultKind.REFUSE.name())
+                        && history.wasOverloaded(from, fault.endedNanos());
+        return isOnly && !isExcused && history.stalls().within(from, fault.endedNanos()).isZero();
     }
 
     private static void check(FaultInterval fault, RunHistory history, Findings findings) {

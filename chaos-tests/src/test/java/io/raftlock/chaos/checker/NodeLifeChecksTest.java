@@ -114,6 +114,14 @@ class NodeLifeChecksTest {
     }
 
     @Test
+    void anOverloadDoesNotExcuseAnElectionUnderASlowLeader() {
+        run.fault(0, "slow", "n1", 10_000, 15_000, "yes")
+                .event(new Noted(12_000 * MILLI, Noted.OVERLOAD, "machine", ""))
+                .seen("n2", "LEADER", 2, 9, "", 14_000);
+        assertThat(leaders()).hasSize(1);
+    }
+
+    @Test
     void anElectionWithAnotherFaultOrAMachineThatStoodStillIsNotTheHarmlessOnesDoing() {
         run.fault(0, "slow", "n1", 10_000, 15_000, "yes")
                 .fault(1, "kill", "n1", 7_500, 8_000, "yes")
