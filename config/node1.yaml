@@ -24,6 +24,9 @@ admin-address: 127.0.0.1:7501
 # Locks over HTTP, and the console for a browser: http://127.0.0.1:7601/
 api-address: 127.0.0.1:7601
 
+# Locks for Redis clients: redis-cli -p 7701 SET job me NX PX 10000
+redis-address: 127.0.0.1:7701
+
 # Whether nodes without data may bootstrap a new cluster. Set it to false after the first start, so
 # that the loss of all disks does not go unnoticed.
 # bootstrap: true

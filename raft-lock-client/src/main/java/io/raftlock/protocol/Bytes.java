@@ -21,6 +21,11 @@ public final class Bytes {
         return value.clone();
     }
 
+    public boolean startsWith(Bytes prefix) {
+        int length = prefix.value.length;
+        return length <= value.length && Arrays.equals(value, 0, length, prefix.value, 0, length);
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof Bytes bytes && Arrays.equals(value, bytes.value);

@@ -494,6 +494,15 @@ public sealed interface Request {
      */
     record ListLocksOfSession(String secret, SessionId session) implements Inspection {}
 
+    /** Tests and changes keys, for the Redis port of a node. Since version 3. */
+    record Transact(SessionId session, long number, long answeredUpTo, KeyTransaction transaction)
+            implements Numbered {
+        @Override
+        public Operation operation() {
+            return Operation.TRANSACT;
+        }
+    }
+
     /** A question to the leader, which answers with what the caller may inspect. */
     sealed interface Inspection extends Request {
         /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty text. */
@@ -530,7 +539,8 @@ public sealed interface Request {
         RENEW_TOKENS,
         RESIZE,
         COUNT_DOWN,
-        DELETE
+        DELETE,
+        TRANSACT
     }
 
     default Kind kind() {
@@ -594,7 +604,8 @@ public sealed interface Request {
         FORCE_DELETE(41, 3, ForceDelete.class),
         FORCE_RELEASE_OF_SESSION(42, 3, ForceReleaseOfSession.class),
         DESCRIBE_CLUSTER(43, 3, DescribeCluster.class),
-        LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class);
+        LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class),
+        TRANSACT(45, 3, Transact.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -324,6 +324,9 @@ public sealed interface Response {
      */
     record MemberView(Member member, boolean isReachable, String configuredClient) {}
 
+    /** The transaction has taken effect. Since version 3. */
+    record Transacted(KeyResult result) implements Response {}
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -367,7 +370,8 @@ public sealed interface Response {
         WAIT_REFUSED(32, WaitRefused.class),
         STORED(33, Stored.class),
         DELETED(34, Deleted.class),
-        CLUSTER_VIEW(35, ClusterView.class);
+        CLUSTER_VIEW(35, ClusterView.class),
+        TRANSACTED(36, Transacted.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -40,6 +40,12 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
                 (out, bytes) -> writeBytes(out, bytes.toArray(), MAX_LIST));
         defineEnum(EndReason.class, EndReason::of, EndReason::code);
         defineEnum(ErrorCode.class, ErrorCode::of, ErrorCode::code);
+        defineEnum(
+                KeyTransaction.Action.class,
+                KeyTransaction.Action::of,
+                KeyTransaction.Action::code);
+        defineEnum(
+                KeyTransaction.Check.class, KeyTransaction.Check::of, KeyTransaction.Check::code);
         defineEnum(LockMode.Kind.class, LockMode.Kind::of, LockMode.Kind::code);
         defineEnum(MemberState.class, MemberState::of, MemberState::code);
         defineEnum(Quota.Resource.class, Quota.Resource::of, Quota.Resource::code);

@@ -337,6 +337,25 @@ class GoldenFramesTest {
                 "response.cluster_view",
                 new Response.ClusterView(
                         "id", List.of(new Response.MemberView(voter, true, "c:3"))));
+        Bytes value = new Bytes(new byte[] {'v', 0, -1});
+        KeyTransaction.Test isMine =
+                new KeyTransaction.Test(0, KeyTransaction.Check.VALUE_IS, value, 0);
+        KeyTransaction.Step extend =
+                new KeyTransaction.Step(
+                        new KeyTransaction.Guard(1, 0),
+                        new KeyTransaction.Change(
+                                0, KeyTransaction.Action.EXPIRE, KeyTransaction.NO_VALUE, 5_000));
+        request(
+                "request.transact",
+                new Request.Transact(
+                        session,
+                        9,
+                        8,
+                        new KeyTransaction(List.of(name), List.of(isMine), List.of(extend), true)));
+        response(
+                "response.transacted",
+                new Response.Transacted(
+                        new KeyResult(1, false, List.of(new KeyResult.Key(value, 4_000, 77)))));
     }
 
     private static void change(String name, MembershipChange change) {
@@ -482,6 +501,7 @@ class GoldenFramesTest {
                         "request.resize_with_lifetime",
                         "request.delete",
                         "request.describe_cluster",
+                        "request.transact",
                         "request.list_locks_of_session",
                         "request.list_stored",
                         "request.force_delete",

@@ -1,7 +1,7 @@
 package io.raftlock.server;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.lock.Access;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
@@ -26,7 +26,7 @@ final class Exposure implements AutoCloseable {
     /** In which a follower that has found its leader learns the users. */
     private static final int CATCH_UP_SECONDS = 10;
 
-    private final ServerConfig config;
+    private final NodeConfig config;
     private final ReplicatedLog log;
     private final ScheduledExecutorService checks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("exposure", true));
@@ -34,7 +34,7 @@ final class Exposure implements AutoCloseable {
     /** Owned by the thread that checks. */
     private int secondsWithLeader;
 
-    Exposure(ServerConfig config, ReplicatedLog log) {
+    Exposure(NodeConfig config, ReplicatedLog log) {
         this.config = config;
         this.log = log;
     }
@@ -43,13 +43,13 @@ final class Exposure implements AutoCloseable {
      * Returns it as a sentence without its subject, the node. Empty if there is none, or if it is
      * meant.
      */
-    static Optional<String> of(ServerConfig config, ReplicatedLog log) {
+    static Optional<String> of(NodeConfig config, ReplicatedLog log) {
         return Stream.concat(config.exposure().stream(), anonymous(config, log).stream())
                 .reduce((first, second) -> first + ", and " + second);
     }
 
     /** A node without a leader may not have read the users from its log yet. */
-    private static Optional<String> anonymous(ServerConfig config, ReplicatedLog log) {
+    private static Optional<String> anonymous(NodeConfig config, ReplicatedLog log) {
         return config.needsProtection() && hasLeader(log)
                 ? log.read(state -> anonymous(state.access()))
                 : Optional.empty();

@@ -3,8 +3,10 @@ package io.raftlock.server;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.DurationText;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.format.StateDigest;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Snapshot;
@@ -29,6 +31,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private static final int MAX_WAITING = 64;
     private static final long IDLE_SECONDS = 10;
 
+    private final NodeConfig whole;
     private final ServerConfig config;
     private final ReplicatedLog log;
 
@@ -40,8 +43,9 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     /** A thread of its own, since the engine may block it for as long as a disk stalls. */
     private final ThreadPoolExecutor members = thread("members");
 
-    NodeDescription(ServerConfig config, ReplicatedLog log) {
-        this.config = config;
+    NodeDescription(NodeConfig whole, ReplicatedLog log) {
+        this.whole = whole;
+        this.config = whole.server();
         this.log = log;
     }
 
@@ -69,7 +73,12 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public String exposure() {
-        return Exposure.of(config, log).orElse("");
+        return Exposure.of(whole, log).orElse("");
+    }
+
+    @Override
+    public KeyLimits keyLimits() {
+        return new KeyLimits(whole.redis().maxTtl().toMillis(), whole.redis().allowsNoExpiry());
     }
 
     @Override

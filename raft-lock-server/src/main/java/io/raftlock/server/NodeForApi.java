@@ -4,31 +4,23 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.api.ApiNode;
 import io.raftlock.server.log.Leadership;
-import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.net.Administration;
-import io.raftlock.server.net.ClientListener;
-import io.raftlock.server.net.NodeFacts;
 
 import java.util.concurrent.CompletableFuture;
 
 /** The parts of a node that its HTTP API uses. */
-record NodeForApi(
-        ReplicatedLog log,
-        NodeFacts facts,
-        Administration administration,
-        ActivityRecorder recorder,
-        ClientListener clients)
+record NodeForApi(NodeForGateways node, Administration administration, ActivityRecorder recorder)
         implements ApiNode {
     @Override
     public Leadership leadership() {
-        return log.leadership();
+        return node.leadership();
     }
 
     @Override
     public String addressOfOther(String memberId) {
-        return facts.addressOfOther(memberId);
+        return node.addressOfOther(memberId);
     }
 
     @Override
@@ -45,6 +37,6 @@ record NodeForApi(
 
     @Override
     public ClientPort clientPort() {
-        return clients::adopt;
+        return node.clientPort();
     }
 }

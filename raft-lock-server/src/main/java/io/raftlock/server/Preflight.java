@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
@@ -32,6 +33,7 @@ public final class Preflight {
         requireFree("client-address", config.clientAddress());
         config.adminAddress().ifPresent(address -> requireFree("admin-address", address));
         config.apiAddress().ifPresent(address -> requireFree("api-address", address));
+        whole.redis().address().ifPresent(address -> requireFree(RedisConfig.ADDRESS, address));
         requireUsable(config.dataDir());
         config.tls().ifPresent(tls -> NodeTls.check(tls, whole.requiresExtendedKeyUsage()));
     }

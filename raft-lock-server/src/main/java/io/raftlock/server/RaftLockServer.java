@@ -8,6 +8,7 @@ import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ServerMetrics;
@@ -19,6 +20,7 @@ import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.group.RaftGroup;
+import io.raftlock.server.redis.RedisListener;
 import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.session.TickLoop;
 import io.raftlock.server.tls.NodeTls;
@@ -42,6 +44,7 @@ public final class RaftLockServer implements AutoCloseable {
     private static final Duration LOG_STOP_LIMIT = Duration.ofSeconds(4);
 
     private final ServerConfig config;
+    private final RedisConfig redisConfig;
     private final long stateLimitBytes;
     private final @Nullable NodeTls tls;
     private final ClientListener listener;
@@ -57,9 +60,11 @@ public final class RaftLockServer implements AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
+    private volatile @Nullable RedisListener redis;
 
     private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
         config = whole.server();
+        redisConfig = whole.redis();
         this.stateLimitBytes = stateLimitBytes;
         tls = GroupSetup.tls(whole);
         listener =
@@ -71,7 +76,7 @@ public final class RaftLockServer implements AutoCloseable {
         backups =
                 new Backups(
                         config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
-        description = new NodeDescription(config, group);
+        description = new NodeDescription(whole, group);
         metrics =
                 new ServerMetrics(
                         group,
@@ -85,7 +90,7 @@ public final class RaftLockServer implements AutoCloseable {
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
-        exposure = new Exposure(config, group);
+        exposure = new Exposure(whole, group);
         NodePages nodePages =
                 new NodePages(
                         config.nodeId(),
@@ -93,7 +98,7 @@ public final class RaftLockServer implements AutoCloseable {
                         group::diskSpace,
                         group::view,
                         metrics,
-                        () -> Exposure.of(config, group));
+                        () -> Exposure.of(whole, group));
         pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);
     }
 
@@ -161,6 +166,9 @@ public final class RaftLockServer implements AutoCloseable {
         if (config.apiAddress().isPresent()) {
             openApi(config.apiAddress().get(), administrator);
         }
+        if (redisConfig.address().isPresent()) {
+            openRedis(redisConfig.address().get());
+        }
         NodeClock clock = new NodeClock(System::nanoTime);
         LockService service =
                 new LockService(
@@ -194,6 +202,9 @@ public final class RaftLockServer implements AutoCloseable {
                                         "the HTTP API and the console are at {}://{}/",
                                         tls == null ? "http" : "https",
                                         address));
+        redisConfig
+                .address()
+                .ifPresent(address -> LOG.info("Redis clients are served at {}", address));
     }
 
     private void bindClients() throws NodeStartException {
@@ -218,16 +229,26 @@ public final class RaftLockServer implements AutoCloseable {
 
     private void openApi(HostPort address, Administrator administrator) throws NodeStartException {
         activity = metrics.recordActivity(group.metrics());
-        api =
-                new ApiListener(
-                        config,
-                        new NodeForApi(group, description, administrator, activity, listener),
-                        tls);
+        api = new ApiListener(config, new NodeForApi(gatewayNode(), administrator, activity), tls);
         try {
             api.open(resolved("api-address", address));
         } catch (IOException failure) {
             throw cannotListen("api-address", address, failure);
         }
+    }
+
+    private void openRedis(HostPort address) throws NodeStartException {
+        redis = new RedisListener(config, gatewayNode(), tls);
+        metrics.register(redis.metrics());
+        try {
+            redis.open(resolved(RedisConfig.ADDRESS, address));
+        } catch (IOException failure) {
+            throw cannotListen(RedisConfig.ADDRESS, address, failure);
+        }
+    }
+
+    private NodeForGateways gatewayNode() {
+        return new NodeForGateways(group, description, listener);
     }
 
     private static InetSocketAddress resolved(String key, HostPort address)
@@ -270,7 +291,7 @@ public final class RaftLockServer implements AutoCloseable {
     public void abort() {
         stop(
                 () -> {
-                    closeApi();
+                    closeGateways();
                     listener.close();
                     group.halt();
                 });
@@ -288,14 +309,17 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    private void closeApi() {
+    private void closeGateways() {
         if (api != null) {
             api.close();
+        }
+        if (redis != null) {
+            redis.close();
         }
     }
 
     private void closeWithoutLog() {
-        closeApi();
+        closeGateways();
         if (activity != null) {
             activity.close();
         }

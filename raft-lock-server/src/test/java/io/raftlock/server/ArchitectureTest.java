@@ -42,6 +42,8 @@ class ArchitectureTest {
     private static final String NET = "io.raftlock.server.net..";
     private static final String ADMIN = "io.raftlock.server.admin..";
     private static final String API = "io.raftlock.server.api..";
+    private static final String GATEWAY = "io.raftlock.server.gateway..";
+    private static final String REDIS = "io.raftlock.server.redis..";
     private static final String BACKUP = "io.raftlock.server.backup..";
     private static final String WIRE = "io.raftlock.server.wire..";
     private static final String TLS = "io.raftlock.server.tls..";
@@ -209,8 +211,8 @@ class ArchitectureTest {
                                     resideInAnyPackage("io.raftlock.server..")
                                             .and(
                                                     resideOutsideOfPackages(
-                                                            NET, TRANSPORT, ADMIN, API, WIRE,
-                                                            TLS))))
+                                                            NET, TRANSPORT, ADMIN, API, GATEWAY,
+                                                            REDIS, WIRE, TLS))))
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..")
@@ -234,7 +236,15 @@ class ArchitectureTest {
     /** It reaches locks by the client protocol alone, so that rights and limits hold for it too. */
     @ArchTest
     static final ArchRule theHttpApiDoesNotKnowTheState =
-            serverDependencies(API, API, CONFIG, LOG, WIRE, TLS, METRICS);
+            serverDependencies(API, API, GATEWAY, CONFIG, LOG, WIRE, TLS, METRICS);
+
+    @ArchTest
+    static final ArchRule theRedisPortDoesNotKnowTheState =
+            serverDependencies(REDIS, REDIS, GATEWAY, CONFIG, LOG, WIRE, TLS);
+
+    @ArchTest
+    static final ArchRule gatewaysDoNotKnowTheirPorts =
+            serverDependencies(GATEWAY, GATEWAY, CONFIG, LOG, WIRE, TLS);
 
     @ArchTest
     static final ArchRule jsonKnowsNoServer = serverDependencies("io.raftlock.json..", PROTOCOL);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
@@ -33,7 +33,7 @@ class ExposureTest {
     private final ReplicatedLog leader = new NodePagesTest.StandingLog(LEADS, state);
     private long index;
 
-    private ServerConfig config(String host, String more) throws IOException {
+    private NodeConfig config(String host, String more) throws IOException {
         String yaml =
                 """
         node-id: n1
@@ -41,8 +41,9 @@ class ExposureTest {
         client-address: %s:7401
         members: [{id: n1, raft: "127.0.0.1:7301", client: "127.0.0.1:7401"}]
         """;
-        return ConfigLoader.load(
-                Files.writeString(folder.resolve("n1.yaml"), yaml.formatted(host) + more));
+        return ConfigLoader.of(
+                        Files.writeString(folder.resolve("n1.yaml"), yaml.formatted(host) + more))
+                .node();
     }
 
     private void change(UserChange change) {
@@ -57,7 +58,7 @@ class ExposureTest {
 
     @Test
     void aNodeIsExposedUntilItHasTlsAndAllCallersNeedAUser() throws IOException {
-        ServerConfig encrypted = config("0.0.0.0", TLS);
+        NodeConfig encrypted = config("0.0.0.0", TLS);
         assertThat(Exposure.of(config("0.0.0.0", ""), leader).orElseThrow())
                 .contains("without TLS", "has no users");
         assertThat(Exposure.of(encrypted, leader))

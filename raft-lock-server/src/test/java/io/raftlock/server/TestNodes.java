@@ -16,7 +16,7 @@ public final class TestNodes {
     public static RaftLockServer start(Path config) {
         try {
             return RaftLockServer.start(
-                    ConfigLoader.load(config),
+                    ConfigLoader.of(config).node(),
                     (what, cause) -> {
                         throw new AssertionError(what, cause);
                     });

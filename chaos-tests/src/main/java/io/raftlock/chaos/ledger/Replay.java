@@ -156,6 +156,8 @@ final class Replay {
                     holds.endReservation(name, position, EndReason.DELETED);
                 }
             }
+            case TRANSACT, SET_KEY_LIMITS ->
+                    throw new IllegalArgumentException("the runs do not use the Redis port");
             case STAMP -> stored.expireAll(position);
             case RAISE_FORMAT ->
                     holds.formatRaised(((Command.RaiseFormat) command).format(), position);

@@ -7,10 +7,12 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.HttpRules;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.gateway.Link;
 
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +150,7 @@ final class Gateway {
                 send(link);
             } else {
                 link.onPush(toWatchers(session.secret()));
-                link.attach(session)
+                link.attach(session.id(), session.secret())
                         .thenAccept(
                                 attached -> {
                                     if (attached instanceof Response.Attached) {

@@ -3,6 +3,7 @@ package io.raftlock.server.api;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.server.gateway.GatewayCaller;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ import java.util.Base64;
  * @param login of a user, or null
  * @param adminSecret or empty
  */
-record HttpCaller(String host, String certificateName, @Nullable Login login, String adminSecret) {
+record HttpCaller(String host, String certificateName, @Nullable Login login, String adminSecret)
+        implements GatewayCaller {
     /**
      * Reads the credentials.
      *
@@ -57,6 +59,11 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
         return new ApiError(
                 ApiError.Code.UNAUTHENTICATED,
                 "cannot read the Authorization header: expected Basic with the name and secret of a user, or Bearer with the admin secret");
+    }
+
+    @Override
+    public String address() {
+        return host + " (HTTP)";
     }
 
     boolean isUser() {

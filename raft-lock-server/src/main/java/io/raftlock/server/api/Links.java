@@ -3,6 +3,8 @@ package io.raftlock.server.api;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.Link;
 import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.raftlock.server.backup;
 
 import io.raftlock.server.format.Formats;
+import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
@@ -83,18 +84,21 @@ public final class FirstState {
                 survivors.limits(),
                 survivors.latches(),
                 List.of(),
-                survivors.reservations(epochBase));
+                survivors.reservations(epochBase),
+                Deferred.NONE,
+                copy.keyLimits());
     }
 
     /**
      * Returns for how long no session can be opened. Clients of the lost cluster may believe for as
-     * long as their TTL that they hold its locks, and those of the cluster before it for what was
-     * left of its grace period.
+     * long as their TTL, or the longest expiry of a key, that they hold its locks, and those of the
+     * cluster before it for what was left of its grace period.
      */
     public static long graceMillis(Snapshot copy) {
         long leftMillis = copy.graceEndMillis() - copy.clockMillis();
+        long keyMillis = copy.keyLimits().maxTtlMillis();
         return copy.sessions().stream()
                 .mapToLong(SessionRecord::ttlMillis)
-                .reduce(Math.max(MIN_GRACE_MILLIS, leftMillis), Math::max);
+                .reduce(Math.max(MIN_GRACE_MILLIS, Math.max(leftMillis, keyMillis)), Math::max);
     }
 }

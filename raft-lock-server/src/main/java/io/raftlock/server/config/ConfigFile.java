@@ -16,6 +16,8 @@ record ConfigFile(
         @Nullable String adminAddress,
         @Nullable String apiAddress,
         @Nullable List<@Nullable String> apiHosts,
+        @Nullable String redisAddress,
+        @Nullable RedisEntry redis,
         @Nullable String adminSecret,
         @Nullable List<@Nullable MemberEntry> members,
         @Nullable SessionEntry session,
@@ -27,6 +29,8 @@ record ConfigFile(
         @Nullable String logLevel) {
 
     record MemberEntry(@Nullable String id, @Nullable String raft, @Nullable String client) {}
+
+    record RedisEntry(@Nullable String maxTtl, @Nullable String allowNoExpiry) {}
 
     record SessionEntry(@Nullable String minTtl, @Nullable String maxTtl) {}
 

@@ -2,6 +2,7 @@ package io.raftlock.server.config;
 
 import io.raftlock.server.config.ConfigFile.LimitsEntry;
 import io.raftlock.server.config.ConfigFile.MemberEntry;
+import io.raftlock.server.config.ConfigFile.RedisEntry;
 import io.raftlock.server.config.ConfigFile.SessionEntry;
 import io.raftlock.server.config.ConfigFile.SnapshotEntry;
 import io.raftlock.server.config.ConfigFile.TlsEntry;
@@ -58,6 +59,8 @@ public final class ConfigOptions {
                 value("admin-address"),
                 value("api-address"),
                 list("api-hosts"),
+                value(RedisConfig.ADDRESS),
+                new RedisEntry(value(RedisConfig.MAX_TTL), value(RedisConfig.ALLOW_NO_EXPIRY)),
                 value("admin-secret"),
                 members(),
                 new SessionEntry(value("session.min-ttl"), value("session.max-ttl")),

@@ -2,6 +2,7 @@ package io.raftlock.server.config;
 
 import io.raftlock.server.config.ConfigFile.LimitsEntry;
 import io.raftlock.server.config.ConfigFile.MemberEntry;
+import io.raftlock.server.config.ConfigFile.RedisEntry;
 import io.raftlock.server.config.ConfigFile.SessionEntry;
 import io.raftlock.server.config.ConfigFile.SnapshotEntry;
 import io.raftlock.server.config.ConfigFile.TlsEntry;
@@ -59,7 +60,24 @@ final class ConfigValues {
                         NodeConfig.EXTENDED_KEY_USAGE,
                         tls == null ? null : tls.requireExtendedKeyUsage(),
                         ConfigValues::truth,
-                        true));
+                        true),
+                redis(found));
+    }
+
+    private RedisConfig redis(ConfigFile found) {
+        RedisEntry entry = found.redis() == null ? new RedisEntry(null, null) : found.redis();
+        return new RedisConfig(
+                address(RedisConfig.ADDRESS, found.redisAddress()),
+                optional(
+                        RedisConfig.MAX_TTL,
+                        entry.maxTtl(),
+                        DurationText::parse,
+                        RedisConfig.DEFAULT.maxTtl()),
+                optional(
+                        RedisConfig.ALLOW_NO_EXPIRY,
+                        entry.allowNoExpiry(),
+                        ConfigValues::truth,
+                        false));
     }
 
     private ServerConfig server(ConfigFile found, Path folder) {

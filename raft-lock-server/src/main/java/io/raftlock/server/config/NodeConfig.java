@@ -1,5 +1,7 @@
 package io.raftlock.server.config;
 
+import java.util.Optional;
+
 /**
  * The whole configuration of a node: a {@link ServerConfig}, and the settings that came after it.
  * New keys belong here, because a public record cannot gain components without breaking programs.
@@ -15,18 +17,22 @@ public final class NodeConfig {
     private final int stateMib;
     private final boolean mayBootstrap;
     private final boolean requiresExtendedKeyUsage;
+    private final RedisConfig redis;
 
     NodeConfig(
             ServerConfig server,
             int stateMib,
             boolean mayBootstrap,
-            boolean requiresExtendedKeyUsage) {
+            boolean requiresExtendedKeyUsage,
+            RedisConfig redis) {
         if (stateMib < 0 || stateMib > MAX_STATE_MIB) {
             throw new ConfigException(
                     STATE_MIB,
                     "found %d, expected a number from 0 to %d".formatted(stateMib, MAX_STATE_MIB));
         }
+        redis.address().ifPresent(address -> server.requireOwnPort(RedisConfig.ADDRESS, address));
         this.server = server;
+        this.redis = redis;
         this.stateMib = stateMib;
         this.mayBootstrap = mayBootstrap;
         this.requiresExtendedKeyUsage = requiresExtendedKeyUsage;
@@ -34,7 +40,7 @@ public final class NodeConfig {
 
     /** Returns that configuration, with the defaults for all other settings. */
     public static NodeConfig of(ServerConfig server) {
-        return new NodeConfig(server, 0, true, true);
+        return new NodeConfig(server, 0, true, true, RedisConfig.DEFAULT);
     }
 
     /** Returns the node's identity, addresses, members and limits. */
@@ -57,6 +63,22 @@ public final class NodeConfig {
         return requiresExtendedKeyUsage;
     }
 
+    public RedisConfig redis() {
+        return redis;
+    }
+
+    /** Like {@link ServerConfig#needsProtection}, with the Redis port. */
+    public boolean needsProtection() {
+        return server.needsProtection()
+                || (!server.insecure()
+                        && redis.address().filter(address -> !address.isLoopback()).isPresent());
+    }
+
+    /** Like {@link ServerConfig#exposure}, with the Redis port. */
+    public Optional<String> exposure() {
+        return needsProtection() ? server.unencrypted() : Optional.empty();
+    }
+
     /**
      * Returns {@link #server} for a caller that will not look at the rest.
      *
@@ -66,6 +88,9 @@ public final class NodeConfig {
         requireDefault(STATE_MIB, stateMib == 0);
         requireDefault(BOOTSTRAP, mayBootstrap);
         requireDefault(EXTENDED_KEY_USAGE, requiresExtendedKeyUsage);
+        requireDefault(RedisConfig.ADDRESS, redis.address().isEmpty());
+        requireDefault(RedisConfig.MAX_TTL, redis.maxTtl().equals(RedisConfig.DEFAULT.maxTtl()));
+        requireDefault(RedisConfig.ALLOW_NO_EXPIRY, !redis.allowsNoExpiry());
         return server;
     }
 

@@ -251,9 +251,10 @@ public record ServerConfig(
      * own machine reaches the node, or if it is meant.
      */
     public Optional<String> exposure() {
-        if (!needsProtection()) {
-            return Optional.empty();
-        }
+        return needsProtection() ? unencrypted() : Optional.empty();
+    }
+
+    Optional<String> unencrypted() {
         return tls.isEmpty()
                 ? Optional.of("takes connections from other machines without TLS")
                 : tls.filter(each -> each.mode() == Tls.Mode.OPTIONAL)
@@ -298,6 +299,14 @@ public record ServerConfig(
             requireOwnAddress(key + ".raft", member.raft(), addresses);
             requireOwnAddress(key + ".client", member.client(), addresses);
         }
+    }
+
+    /** Checks the address of a further port. */
+    void requireOwnPort(String key, HostPort address) {
+        Set<HostPort> taken = new HashSet<>(List.of(raftAddress, clientAddress));
+        adminAddress.ifPresent(taken::add);
+        apiAddress.ifPresent(taken::add);
+        requireOwnPort(key, address, taken);
     }
 
     private static void requireOwnPort(String key, HostPort address, Set<HostPort> taken) {
@@ -364,7 +373,7 @@ public record ServerConfig(
         }
     }
 
-    private static void requireWithin(String key, Duration value, Duration min, Duration max) {
+    static void requireWithin(String key, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new ConfigException(
                     key,

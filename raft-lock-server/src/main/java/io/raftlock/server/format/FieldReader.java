@@ -1,5 +1,6 @@
 package io.raftlock.server.format;
 
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.LockName;
@@ -71,13 +72,22 @@ final class FieldReader {
         return require(Long.BYTES).getLong();
     }
 
-    String readText() throws IOException {
+    Bytes readValue() throws IOException {
+        return new Bytes(readBytes());
+    }
+
+    private byte[] readBytes() throws IOException {
         int length = readShort();
         if (length > FieldWriter.MAX_TEXT_BYTES) {
             throw new UnreadableException("text of " + length + " bytes");
         }
         byte[] bytes = new byte[length];
         require(length).get(bytes);
+        return bytes;
+    }
+
+    String readText() throws IOException {
+        byte[] bytes = readBytes();
         try {
             return ExactText.decode(bytes);
         } catch (CharacterCodingException malformed) {

@@ -1,5 +1,6 @@
 package io.raftlock.server.format;
 
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.LockName;
 
@@ -68,7 +69,14 @@ final class FieldWriter {
      * @throws IllegalArgumentException if the text is too long, or holds half a surrogate pair
      */
     void writeText(String text) throws IOException {
-        byte[] bytes = encode(text);
+        writeBytes(encode(text));
+    }
+
+    void writeValue(Bytes value) throws IOException {
+        writeBytes(value.toArray());
+    }
+
+    private void writeBytes(byte[] bytes) throws IOException {
         if (bytes.length > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException(
                     "text of %d bytes where at most %d are allowed"

@@ -34,6 +34,7 @@ final class LockRecordCodec {
     private static final int NO_HANDOVER = 0;
     private static final int HANDOVER = 1;
     private static final int HANDOVER_WITH_RESERVATION = 2;
+    private static final int HANDOVER_WITH_VALUE = 3;
 
     private record Key(SessionId session, long number) implements Comparable<Key> {
         @Override
@@ -126,6 +127,12 @@ final class LockRecordCodec {
             out.writeByte(NO_HANDOVER);
             return;
         }
+        if (handover.value() != null) {
+            out.writeByte(HANDOVER_WITH_VALUE);
+            out.writeText(handover.client());
+            out.writeValue(handover.value());
+            return;
+        }
         Grant takenUp = handover.takenUp();
         out.writeByte(takenUp == null ? HANDOVER : HANDOVER_WITH_RESERVATION);
         out.writeText(handover.client());
@@ -204,6 +211,9 @@ final class LockRecordCodec {
     private @Nullable Handover readHandover(FieldReader in, LockName lock, boolean isTakenUp)
             throws IOException {
         int kind = in.readByte();
+        if (kind == HANDOVER_WITH_VALUE && !isTakenUp) {
+            return Handover.ofKey(in.readSharedText(), in.readValue());
+        }
         if (kind > (isTakenUp ? HANDOVER : HANDOVER_WITH_RESERVATION)) {
             throw new UnreadableException("unknown kind of handover " + kind);
         }

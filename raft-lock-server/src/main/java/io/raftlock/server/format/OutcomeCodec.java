@@ -19,6 +19,7 @@ final class OutcomeCodec {
     private static final int COUNTED = 10;
     private static final int OVER_QUOTA = 11;
     private static final int REFUSED_WITH_DETAIL = 12;
+    private static final int TRANSACTED = 13;
 
     private OutcomeCodec() {}
 
@@ -46,6 +47,7 @@ final class OutcomeCodec {
             case QUEUED -> out.writeInt(((Outcome.Queued) outcome).position());
             case REFUSED -> writeRefused(out, (Outcome.Refused) outcome);
             case COUNTED -> out.writeInt(((Outcome.Counted) outcome).remaining());
+            case TRANSACTED -> DiskCodec.DISK.write(out, outcome);
             case SESSION_CLOSED, CANCELLED, RELEASED, DONE, OVERTAKEN -> {}
         }
     }
@@ -63,6 +65,7 @@ final class OutcomeCodec {
             case OVER_QUOTA -> new Outcome.Refused(ErrorCode.LIMIT_REACHED, in.readText());
             case REFUSED_WITH_DETAIL -> new Outcome.Refused(in.readErrorCode(), in.readText());
             case COUNTED -> new Outcome.Counted(in.readCount());
+            case TRANSACTED -> DiskCodec.DISK.read(in, Outcome.Transacted.class);
             case DONE -> new Outcome.Done();
             case OVERTAKEN -> new Outcome.Overtaken();
             default -> throw new UnreadableException("unknown outcome code " + code);
@@ -79,6 +82,7 @@ final class OutcomeCodec {
             case RELEASED -> RELEASED;
             case REFUSED -> REFUSED;
             case COUNTED -> COUNTED;
+            case TRANSACTED -> TRANSACTED;
             case DONE -> DONE;
             case OVERTAKEN -> OVERTAKEN;
         };

@@ -7,6 +7,7 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Invariant;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Membership;
@@ -68,6 +69,9 @@ public final class SnapshotCodec {
             locks.write(out, lock);
         }
         StoredCodec.write(out, snapshot.format(), snapshot.deferred());
+        if (hasKeys(snapshot.format())) {
+            DISK.write(out, snapshot.keyLimits());
+        }
         out.writeChecksum();
         out.flush();
     }
@@ -143,7 +147,8 @@ public final class SnapshotCodec {
                         : List.of(),
                 readList(sessionCount, () -> readSession(in, format), isKept),
                 readList(lockCount, () -> locks.read(in), isKept),
-                StoredCodec.readDeferred(in, format));
+                StoredCodec.readDeferred(in, format),
+                hasKeys(format) ? DISK.read(in, KeyLimits.class) : KeyLimits.NONE);
     }
 
     private static void writeSessionless(FieldWriter out, Snapshot snapshot) throws IOException {
@@ -210,6 +215,10 @@ public final class SnapshotCodec {
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls come with later formats");
         }
+    }
+
+    private static boolean hasKeys(int format) {
+        return format >= Snapshot.LIFETIMES_FORMAT;
     }
 
     private static boolean hasRecalls(int format) {

@@ -28,6 +28,11 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
                 NOBODY, 0, new LockRequest(of.name(), secret, of.maxHoldMillis(), of.metadata()));
     }
 
+    /** Returns the claim of a key. Lists show its metadata, and nobody can take it up. */
+    static Claim key(LockName name) {
+        return new Claim(NOBODY, 0, new LockRequest(name, 0, 0, "Redis key"));
+    }
+
     /** Whether nobody has the lock, and it is kept from others. */
     boolean isReservation() {
         return session.equals(NOBODY);

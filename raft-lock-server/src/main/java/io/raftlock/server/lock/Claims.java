@@ -99,7 +99,7 @@ final class Claims {
         for (Session session : affected) {
             for (Claim claim : session.holds()) {
                 if (!access.mayAcquire(session, claim.names())) {
-                    recalls.recall(claim.lock(), notices);
+                    recalls.recall(claim.names(), notices);
                 }
             }
             for (Claim claim : session.waits()) {
@@ -156,6 +156,14 @@ final class Claims {
 
     void endReservation(LogPosition at, Grant reservation) {
         locks.passOn(reservation.claim(), withinBudget(at));
+    }
+
+    /** Ends a key that its holder deletes. */
+    void endKey(LogPosition at, Grant key) {
+        if (key.sinceMillis() != 0) {
+            heldMillis.add(clockMillis - key.sinceMillis());
+        }
+        endReservation(at, key);
     }
 
     private void expire(LogPosition at, Grant hold) {

@@ -139,6 +139,9 @@ public sealed interface Command {
         }
     }
 
+    /** Sets how long the keys of the Redis port may live. */
+    record SetKeyLimits(KeyLimits limits) implements Command {}
+
     /** Bytes in the log that are not a command: refused, on every node alike. */
     record Malformed() implements Command {}
 
@@ -194,6 +197,7 @@ public sealed interface Command {
                                 ? Kind.COUNT_DOWN
                                 : Kind.COUNT_DOWN_WITH_LIFETIME;
                 case DELETE -> Kind.DELETE;
+                case TRANSACT -> Kind.TRANSACT;
             };
         }
 
@@ -226,6 +230,7 @@ public sealed interface Command {
                 case RESIZE -> List.of(((Request.ResizeWithLifetime) request).name());
                 case COUNT_DOWN -> List.of(((Request.CountDownWithLifetime) request).name());
                 case DELETE -> List.of(((Request.Delete) request).name());
+                case TRANSACT -> ((Request.Transact) request).transaction().keys();
             };
         }
     }
@@ -289,6 +294,8 @@ public sealed interface Command {
         /** A quota of latches or of resized semaphores. */
         SET_QUOTA_OF_STORED(31, Snapshot.LIFETIMES_FORMAT, SetQuota.class),
         RESTART_GRACE(32, Snapshot.LIFETIMES_FORMAT, RestartGrace.class),
+        TRANSACT(33, Snapshot.LIFETIMES_FORMAT, Request.Transact.class),
+        SET_KEY_LIMITS(34, Snapshot.LIFETIMES_FORMAT, SetKeyLimits.class),
         MALFORMED(0, 1, Malformed.class);
 
         private static final KindTable<Kind> TABLE =

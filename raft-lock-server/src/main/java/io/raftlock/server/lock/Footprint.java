@@ -1,7 +1,9 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -23,6 +25,8 @@ final class Footprint {
     private static final int CLIENT_BYTES = 456;
     private static final int SESSION_BYTES = 760;
     private static final int ANSWER_BYTES = 64;
+    private static final int RESULT_BYTES = 72;
+    private static final int RESULT_KEY_BYTES = 36;
 
     private static final int LOCK_BYTES = 100;
     private static final int SHARED_LOCK_BYTES = 400;
@@ -38,6 +42,7 @@ final class Footprint {
     private static final int SHARED_HOLD_BYTES = 164;
     private static final int DEADLINE_BYTES = 72;
     private static final int HANDOVER_BYTES = 32;
+    private static final int KEY_BYTES = 8;
 
     private static final int WAIT_BYTES = 64;
     private static final int PLACE_IN_QUEUE_BYTES = 108;
@@ -50,6 +55,7 @@ final class Footprint {
     private static final int TREE_ENTRY_BYTES = 40;
     private static final int NAME_BYTES = 16;
     private static final int STRING_BYTES = 40;
+    private static final int VALUE_BYTES = 32;
 
     private long bytes;
 
@@ -72,6 +78,13 @@ final class Footprint {
     }
 
     static long ofAnswer(Outcome outcome) {
+        if (outcome instanceof Outcome.Transacted done) {
+            long total = ANSWER_BYTES + RESULT_BYTES;
+            for (KeyResult.Key key : done.result().keys()) {
+                total += RESULT_KEY_BYTES + ofValue(key.value());
+            }
+            return total;
+        }
         return ANSWER_BYTES
                 + (outcome instanceof Outcome.Refused refused ? ofText(refused.detail()) : 0);
     }
@@ -99,8 +112,10 @@ final class Footprint {
             total += SHARED_HOLD_BYTES + (hold.hasDeadline() ? TREE_ENTRY_BYTES : 0);
         }
         Grant takenUp = hold.takenUp();
+        Bytes value = hold.value();
         return total
                 + (hold.handover() == null ? 0 : HANDOVER_BYTES)
+                + (value == null ? 0 : KEY_BYTES + ofValue(value))
                 + (takenUp == null ? 0 : ofHold(takenUp));
     }
 
@@ -135,6 +150,10 @@ final class Footprint {
                 : STORED_BYTES
                         + 2 * ofName(entry.name())
                         + (entry.deadlineMillis() == 0 ? 0 : TREE_ENTRY_BYTES);
+    }
+
+    private static long ofValue(Bytes value) {
+        return VALUE_BYTES + ((value.length() + 7L) & -8);
     }
 
     private static long ofName(LockName name) {

@@ -1,5 +1,8 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.LockName;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,32 @@ public record Grant(
     /** Makes a hold of which is unknown when it began. */
     public Grant(Claim claim, long token, long deadlineMillis) {
         this(claim, token, 0, deadlineMillis);
+    }
+
+    /**
+     * Makes a key of the Redis port.
+     *
+     * @param client that is charged for it
+     */
+    static Grant key(
+            LockName name,
+            long token,
+            long sinceMillis,
+            long endMillis,
+            String client,
+            Bytes value) {
+        return new Grant(
+                Claim.key(name),
+                token,
+                sinceMillis,
+                endMillis,
+                SpareTokens.NONE,
+                Handover.ofKey(client, value));
+    }
+
+    /** Returns the value of a key, or null for any other hold. */
+    @Nullable Bytes value() {
+        return handover == null ? null : handover.value();
     }
 
     /** Whether nobody has the lock, and it is kept from others. */
@@ -107,15 +136,17 @@ public record Grant(
                 client == null ? null : new Handover(client, minEndMillis(), null));
     }
 
-    /** Returns this reservation with another end and without its secret. */
-    Grant revoked(long untilMillis) {
+    /** Returns this reservation without its secret or value, and with that end at the latest. */
+    Grant revoked(long latestMillis) {
         return new Grant(
                 Claim.reservation(claim.lock(), 0),
                 token,
                 sinceMillis,
-                untilMillis,
+                hasDeadline() ? Math.min(deadlineMillis, latestMillis) : latestMillis,
                 spare,
-                handover);
+                handover == null
+                        ? null
+                        : new Handover(handover.client(), handover.minEndMillis(), null));
     }
 
     /** Returns this hold as the one that replaces the reservation. */

@@ -1,5 +1,7 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.protocol.Bytes;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,5 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param minEndMillis until when the lock stays taken at least, on the cluster clock; 0 for none
  * @param takenUp the reservation that a hold has replaced, and that a cancel restores; null in a
  *     reservation
+ * @param value of a reservation that is a key of the Redis port; otherwise null
  */
-public record Handover(String client, long minEndMillis, @Nullable Grant takenUp) {}
+public record Handover(
+        String client, long minEndMillis, @Nullable Grant takenUp, @Nullable Bytes value) {
+    public Handover(String client, long minEndMillis, @Nullable Grant takenUp) {
+        this(client, minEndMillis, takenUp, null);
+    }
+
+    public static Handover ofKey(String client, Bytes value) {
+        return new Handover(client, 0, null, value);
+    }
+}

@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -23,6 +24,7 @@ final class LockCommands {
     private final SetPassing passing;
     private final StoredCommands stored;
     private final ReservationCommands reservations;
+    private final KeyCommands keys;
     private final Rules rules;
 
     private long clockMillis;
@@ -46,6 +48,11 @@ final class LockCommands {
         this.rules = rules;
         stored = new StoredCommands(locks, quotas, claims, waits, rules);
         reservations = new ReservationCommands(locks, quotas, claims, rules);
+        keys = new KeyCommands(locks, quotas, claims);
+    }
+
+    KeyCommands keys() {
+        return keys;
     }
 
     StoredCommands stored() {
@@ -81,6 +88,12 @@ final class LockCommands {
                 endExpired(at, command.used());
                 yield stored.delete(at, (Request.Delete) request);
             }
+            case TRANSACT -> {
+                KeyTransaction transaction = ((Request.Transact) request).transaction();
+                endExpired(at, transaction.keys());
+                recalls.recall(transaction.taken(), notices);
+                yield keys.transact(at, session, transaction);
+            }
         };
     }
 
@@ -110,7 +123,7 @@ final class LockCommands {
         if (isUncontended) {
             return grantAtOnce(at, session, claim);
         }
-        recalls.recall(acquire.lock(), notices);
+        recalls.recall(acquire.lock().names(), notices);
         ErrorCode objection = availability.objectionTo(claim);
         if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
             objection = stored.objectionToLatch(claim.name(), acquire.lock().mode().limit());

@@ -84,6 +84,7 @@ public final class LockStateMachine {
         from.latches().forEach(locks.latches()::put);
         from.locks().forEach(this::restore);
         locks.deferred().addAll(from.deferred().admissions());
+        lockCommands.keys().setLimits(from.keyLimits());
     }
 
     private void restore(LockRecord saved) {
@@ -141,6 +142,7 @@ public final class LockStateMachine {
                     RESIZE_WITH_LIFETIME,
                     COUNT_DOWN_WITH_LIFETIME,
                     DELETE,
+                    TRANSACT,
                     RENEW_TOKENS,
                     CANCEL_ACQUIRE,
                     RELEASE,
@@ -156,6 +158,8 @@ public final class LockStateMachine {
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
             case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
+            case SET_KEY_LIMITS ->
+                    lockCommands.keys().setLimits(((Command.SetKeyLimits) command).limits());
             case STAMP -> doDeferredWork(at);
             case RAISE_FORMAT -> raiseFormat(at, (Command.RaiseFormat) command);
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
@@ -190,7 +194,12 @@ public final class LockStateMachine {
                 locks.latches().snapshot(),
                 sessions.snapshot(),
                 locks.snapshot(),
-                passing.snapshot(List.copyOf(locks.deferred())));
+                passing.snapshot(List.copyOf(locks.deferred())),
+                keyLimits());
+    }
+
+    public KeyLimits keyLimits() {
+        return lockCommands.keys().limits();
     }
 
     /** The newest format of entries and snapshots that all members can read. */
@@ -263,12 +272,12 @@ public final class LockStateMachine {
                 : spareTokens(hold);
     }
 
-    /** Returns the cached holds that the acquire would meet if it were applied now. */
-    public List<Grant> cachedHolds(Request.Acquire acquire) {
-        return isNew(acquire)
-                        && access.mayAcquire(
-                                sessions.get(acquire.session()), acquire.lock().names())
-                ? recalls.cachedHolds(acquire.lock())
+    /**
+     * Returns the cached holds that a request for these locks would meet if it were applied now.
+     */
+    public List<Grant> cachedHolds(Request.Numbered request, List<LockName> wanted) {
+        return isNew(request) && access.mayAcquire(sessions.get(request.session()), wanted)
+                ? recalls.cachedHolds(wanted)
                 : List.of();
     }
 
@@ -295,6 +304,9 @@ public final class LockStateMachine {
         Request.Numbered request = command.request();
         if (request == null || !isNew(request)) {
             return false;
+        }
+        if (request instanceof Request.Transact transact) {
+            return lockCommands.keys().mayTake(transact.transaction());
         }
         if (request instanceof Request.CountDownWithLifetime down) {
             return (down.by() > 0 || !rules.storesOnlyWhatWasWritten())
@@ -428,7 +440,7 @@ public final class LockStateMachine {
         return acquire.queue()
                 && availability.objectionTo(claim) == null
                 && !availability.admits(claim)
-                && recalls.cachedHolds(acquire.lock()).isEmpty();
+                && recalls.cachedHolds(acquire.lock().names()).isEmpty();
     }
 
     // -- requests that take effect once

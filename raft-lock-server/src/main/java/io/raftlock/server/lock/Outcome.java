@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.SessionId;
 
 /** The result of one command. */
@@ -90,6 +91,14 @@ public sealed interface Outcome {
         }
     }
 
+    /** A transaction on keys took effect. */
+    record Transacted(KeyResult result) implements Outcome {
+        @Override
+        public Kind kind() {
+            return Kind.TRANSACTED;
+        }
+    }
+
     Kind kind();
 
     enum Kind {
@@ -102,6 +111,7 @@ public sealed interface Outcome {
         REFUSED,
         DONE,
         OVERTAKEN,
-        COUNTED
+        COUNTED,
+        TRANSACTED
     }
 }

@@ -85,13 +85,12 @@ public final class Quotas {
 
     /** Returns why the session may not hold or await these locks too, or null. */
     @Nullable Outcome objectionToLocks(Session session, Claim claim) {
-        return table.isEmpty()
-                ? null
-                : objection(
-                        session,
-                        claim.names(),
-                        Quota.Resource.LOCKS,
-                        name -> locks.find(name) == null);
+        return table.isEmpty() ? null : objectionToLocks(session, claim.names());
+    }
+
+    /** Returns why the session's client may not have these locks too, or null. */
+    @Nullable Outcome objectionToLocks(Session session, List<LockName> names) {
+        return objection(session, names, Quota.Resource.LOCKS, name -> locks.find(name) == null);
     }
 
     /** Returns why the claim may not wait, or null. */

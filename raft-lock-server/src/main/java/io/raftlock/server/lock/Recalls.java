@@ -2,7 +2,6 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
@@ -62,12 +61,12 @@ final class Recalls {
     }
 
     /** Returns the cached holds that are in the way of a request. */
-    List<Grant> cachedHolds(LockRequest wanted) {
+    List<Grant> cachedHolds(List<LockName> wanted) {
         if (locks.totals().cachedCount() == 0) {
             return List.of();
         }
         List<Grant> cached = new ArrayList<>();
-        for (LockName name : wanted.names()) {
+        for (LockName name : wanted) {
             Lock lock = locks.find(name);
             Grant hold = lock == null ? null : lock.oldestGrant();
             if (hold != null && hold.isCached()) {
@@ -78,7 +77,7 @@ final class Recalls {
     }
 
     /** Asks for the cached locks that somebody wants. */
-    void recall(LockRequest wanted, List<Notice> notices) {
+    void recall(List<LockName> wanted, List<Notice> notices) {
         for (Grant hold : cachedHolds(wanted)) {
             if (recallOf(hold.claim()) == null) {
                 notices.add(recall(hold, 0, ""));
@@ -101,8 +100,8 @@ final class Recalls {
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
             if (hold.isReservation()) {
-                // Without its secret, nobody can take it up and so escape.
-                locks.replace(hold, hold.revoked(Math.min(hold.deadlineMillis(), graceEndMillis)));
+                // Without its secret or value, nobody can take it up or extend it, and so escape.
+                locks.replace(hold, hold.revoked(graceEndMillis));
                 continue;
             }
             Recall before = recallOf(hold.claim());

@@ -29,7 +29,8 @@ public record Snapshot(
         List<LatchRecord> latches,
         List<SessionRecord> sessions,
         List<LockRecord> locks,
-        Deferred deferred) {
+        Deferred deferred,
+        KeyLimits keyLimits) {
 
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
@@ -45,7 +46,9 @@ public record Snapshot(
     /** The format that added cached locks, forced release and quotas. */
     public static final int RECALLS_FORMAT = 5;
 
-    /** The format that added lifetimes and deletion, and changed several {@link Rules rules}. */
+    /**
+     * The format that added lifetimes, deletion and keys, and changed several {@link Rules rules}.
+     */
     public static final int LIFETIMES_FORMAT = 6;
 
     /** The state before the first entry. */
@@ -90,7 +93,7 @@ public record Snapshot(
                 locks);
     }
 
-    /** Makes a snapshot without deferred work. */
+    /** Makes a snapshot without deferred work, of a cluster that has never served a key. */
     public Snapshot(
             long appliedIndex,
             long clockMillis,
@@ -117,7 +120,8 @@ public record Snapshot(
                 latches,
                 sessions,
                 locks,
-                Deferred.NONE);
+                Deferred.NONE,
+                KeyLimits.NONE);
     }
 
     /** Returns a number that no token is above that was granted up to here. */

@@ -82,7 +82,11 @@ public final class Survivors {
                 SpareTokens.NONE,
                 handover == null
                         ? null
-                        : new Handover(handover.client(), left(handover.minEndMillis()), null));
+                        : new Handover(
+                                handover.client(),
+                                left(handover.minEndMillis()),
+                                null,
+                                handover.value()));
     }
 
     private long left(long deadlineMillis) {

@@ -317,6 +317,9 @@ public final class ServerMetrics implements AutoCloseable {
                     && !(entry.commands().get(at).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
                 counted.set(at, new Outcome.Done());
+            } else if (counted.get(at) instanceof Outcome.Transacted done
+                    && done.result().hasTaken()) {
+                counted.set(at, new Outcome.Granted(0, 0));
             }
         }
         applied(new Applied(counted, applied.notices()));

@@ -142,6 +142,7 @@ final class Answers {
             case RELEASED -> new Response.Released();
             case REFUSED -> refused((Outcome.Refused) outcome);
             case COUNTED -> new Response.Counted(((Outcome.Counted) outcome).remaining());
+            case TRANSACTED -> new Response.Transacted(((Outcome.Transacted) outcome).result());
             case DONE -> new Response.Done();
             case OVERTAKEN ->
                     throw new IllegalStateException(

@@ -55,10 +55,14 @@ final class DeferredTries {
     }
 
     /** Runs the proposal of a try: at once, or later on its connection's event loop. */
-    void submit(ClientConnection from, Request.Acquire acquire, Runnable propose) {
+    void submit(
+            ClientConnection from,
+            Request.Numbered request,
+            List<LockName> wanted,
+            Runnable propose) {
         // Added during the read, so that no release is applied in between and missed.
         Optional<Try> added =
-                log.read(state -> add(new Try(from, state.cachedHolds(acquire), propose)));
+                log.read(state -> add(new Try(from, state.cachedHolds(request, wanted), propose)));
         if (added.isEmpty()) {
             propose.run();
             return;

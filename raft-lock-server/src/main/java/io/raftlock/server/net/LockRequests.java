@@ -2,11 +2,13 @@ package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.ClaimState;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
@@ -38,6 +40,11 @@ final class LockRequests {
     private final NodeClock clock;
     private final AcquireTimes times;
 
+    private final KeyLimits keyLimits;
+
+    /** Whether the state has the key limits of this node. */
+    private volatile boolean areKeyLimitsSet;
+
     /** While no lock is cached, tries need not look at the state. */
     private volatile boolean isAnyCached = true;
 
@@ -48,7 +55,9 @@ final class LockRequests {
             ClientQuotas quotas,
             MemoryGuard memory,
             ConnectedSessions sessions,
-            Answers answers) {
+            Answers answers,
+            KeyLimits keyLimits) {
+        this.keyLimits = keyLimits;
         this.log = log;
         this.format = format;
         this.permissions = permissions;
@@ -73,6 +82,7 @@ final class LockRequests {
                             quotas.use(state.quotas().table());
                             memory.observe(state);
                             tries.check(state);
+                            areKeyLimitsSet = state.keyLimits().equals(keyLimits);
                             return state.cachedCount() > 0;
                         });
     }
@@ -91,6 +101,8 @@ final class LockRequests {
             refuse(from, callId, command, objection);
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(from, callId, command, acquire);
+        } else if (command.request() instanceof Request.Transact transact) {
+            transact(from, callId, command, transact.transaction().taken());
         } else {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
         }
@@ -166,7 +178,39 @@ final class LockRequests {
                 };
         // As another kind of lock, it cannot queue behind a cached mutex either.
         if (isAnyCached && !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX))) {
-            tries.submit(from, acquire, () -> memory.offer(command, answer));
+            tries.submit(
+                    from, acquire, acquire.lock().names(), () -> memory.offer(command, answer));
+        } else {
+            memory.offer(command, answer);
+        }
+    }
+
+    /** A transaction that may take a lock is a try. */
+    private void transact(
+            ClientConnection from, long callId, Command.Numbered command, List<LockName> taken) {
+        if (!areKeyLimitsSet) {
+            // Only now, so that a cluster that never serves a key keeps a short grace period.
+            log.offer(new Command.SetKeyLimits(keyLimits), verdict -> {});
+            from.send(callId, Answers.refused(ErrorCode.BUSY));
+            return;
+        }
+        if (taken.isEmpty()) {
+            memory.offer(command, verdict -> answer(from, callId, command, verdict));
+            return;
+        }
+        ClientQuotas.Client client = quotas.of(from);
+        String overQuota = quotas.beginRequest(client);
+        if (overQuota != null) {
+            from.send(callId, new Response.Refused(ErrorCode.BUSY, overQuota));
+            return;
+        }
+        Consumer<Verdict> answer =
+                verdict -> {
+                    client.requestEnded();
+                    answer(from, callId, command, verdict);
+                };
+        if (isAnyCached) {
+            tries.submit(from, command.request(), taken, () -> memory.offer(command, answer));
         } else {
             memory.offer(command, answer);
         }

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.lock.Command;
@@ -132,6 +133,13 @@ final class MemoryGuard {
             long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
             for (LockName other : acquire.lock().terms().others()) {
                 bytes += bytes(other);
+            }
+            return bytes;
+        }
+        if (command.request() instanceof Request.Transact transact) {
+            long bytes = 0;
+            for (LockName name : transact.transaction().taken()) {
+                bytes += bytes(name) + KeyTransaction.MAX_VALUE_BYTES;
             }
             return bytes;
         }

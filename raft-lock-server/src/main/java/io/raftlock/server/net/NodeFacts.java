@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.KeyLimits;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,6 +26,11 @@ public interface NodeFacts {
 
     /** Lists the members in the log. Answers later, on another thread. */
     void members(Consumer<Response> answer);
+
+    /** Returns the limits that this node sets for the keys of the Redis port while it leads. */
+    default KeyLimits keyLimits() {
+        return KeyLimits.NONE;
+    }
 
     /** Returns how the node is open to strangers, or an empty text. */
     default String exposure() {

@@ -68,7 +68,16 @@ public final class RequestRouter {
         operators =
                 new AdministrativeRequests(
                         administration, permissions, log, format, quotas, answers);
-        locks = new LockRequests(log, format, permissions, quotas, memory, sessions, answers);
+        locks =
+                new LockRequests(
+                        log,
+                        format,
+                        permissions,
+                        quotas,
+                        memory,
+                        sessions,
+                        answers,
+                        facts.keyLimits());
         inspections =
                 new Inspections(log, clock, permissions, administration, answers, locks.times());
     }
@@ -190,6 +199,7 @@ public final class RequestRouter {
                     COUNT_DOWN,
                     COUNT_DOWN_WITH_LIFETIME,
                     DELETE,
+                    TRANSACT,
                     RENEW_TOKENS ->
                     numbered(from, callId, (Request.Numbered) request);
 

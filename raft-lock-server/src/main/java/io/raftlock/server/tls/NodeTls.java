@@ -227,6 +227,11 @@ public final class NodeTls implements AutoCloseable {
         return port("API port", Contexts::clients, threads, LIMIT);
     }
 
+    /** Returns TLS for the Redis port, which asks for no certificate. */
+    public TlsPort redisPort() {
+        return port("Redis port", Contexts::admin, threads, LIMIT);
+    }
+
     /** Returns TLS for the HTTP port, which asks for no certificate. */
     public TlsPort adminPort() {
         return port("HTTP port", Contexts::admin, threads, LIMIT);

@@ -43,6 +43,11 @@ public final class ConnectionLog {
         }
     }
 
+    /** Logs why a connection ends that its port closes after a last answer. */
+    public void note(Channel channel, String reason) {
+        log(channel, reason, System.nanoTime());
+    }
+
     void log(Channel channel, String reason, long nowNanos) {
         int count = count(nowNanos);
         if (count <= MAX_LINES) {

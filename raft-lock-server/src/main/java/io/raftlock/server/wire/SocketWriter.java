@@ -81,6 +81,10 @@ public final class SocketWriter {
     }
 
     private synchronized boolean sendNow(ByteBuf bytes, Runnable whenDone) throws IOException {
+        if (socket == null && !channel.isOpen()) {
+            // Its loop may have stopped, and would log each write.
+            return true;
+        }
         if (socket != null && buffersAtLoop == 0) {
             bytes.skipBytes(socket.write(bytes.nioBuffer()));
             if (!bytes.isReadable()) {

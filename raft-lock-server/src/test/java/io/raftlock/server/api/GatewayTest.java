@@ -12,6 +12,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.wire.HttpNumbers;

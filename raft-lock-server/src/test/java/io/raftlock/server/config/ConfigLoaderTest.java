@@ -172,7 +172,7 @@ class ConfigLoaderTest {
     void theReadyConfigurationsAreValid() {
         for (int node = 1; node <= 3; node++) {
             Path file = Path.of("..", "config", "node" + node + ".yaml");
-            ServerConfig config = ConfigLoader.load(file);
+            ServerConfig config = ConfigLoader.of(file).node().server();
 
             assertThat(config.nodeId()).isEqualTo("n" + node);
             assertThat(config.self().raft().port()).isEqualTo(7100 + node);

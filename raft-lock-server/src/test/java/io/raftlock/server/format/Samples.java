@@ -1,10 +1,13 @@
 package io.raftlock.server.format;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -19,6 +22,7 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Handover;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.MemberRecord;
@@ -73,6 +77,22 @@ final class Samples {
             new LockRequest(new LockName("c"), 3, 0, "why").withCaching(true, List.of(2L, 4L));
 
     private static final ExtraTerms PROXY = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
+
+    private static final Bytes VALUE = new Bytes(new byte[] {'v', 0, -1});
+    private static final KeyLimits KEY_LIMITS = new KeyLimits(600_000, true);
+    private static final KeyTransaction EXTEND_KEY =
+            new KeyTransaction(
+                    List.of(NAME),
+                    List.of(new KeyTransaction.Test(0, KeyTransaction.Check.VALUE_IS, VALUE, 0)),
+                    List.of(
+                            new KeyTransaction.Step(
+                                    new KeyTransaction.Guard(1, 0),
+                                    new KeyTransaction.Change(
+                                            0,
+                                            KeyTransaction.Action.EXPIRE,
+                                            KeyTransaction.NO_VALUE,
+                                            5_000))),
+                    true);
 
     private Samples() {}
 
@@ -130,6 +150,8 @@ final class Samples {
             case COUNT_DOWN_WITH_LIFETIME ->
                     Command.of(new Request.CountDownWithLifetime(SESSION, 9, 8, NAME, 6, 2, 5_000));
             case DELETE -> Command.of(new Request.Delete(SESSION, 9, 8, NAME, LockMode.Kind.LATCH));
+            case TRANSACT -> Command.of(new Request.Transact(SESSION, 9, 8, EXTEND_KEY));
+            case SET_KEY_LIMITS -> new Command.SetKeyLimits(KEY_LIMITS);
             case FORCE_DELETE -> new Command.ForceDelete(NAME);
             case FORCE_RELEASE_OF_SESSION ->
                     new Command.ForceRelease(NAME, 0x3003, 5_000, "hung", SESSION);
@@ -179,6 +201,10 @@ final class Samples {
             case CANCELLED -> new Outcome.Cancelled();
             case RELEASED -> new Outcome.Released();
             case REFUSED -> new Outcome.Refused(ErrorCode.NOT_HOLDER);
+            case TRANSACTED ->
+                    new Outcome.Transacted(
+                            new KeyResult(
+                                    1, false, List.of(new KeyResult.Key(VALUE, 4_000, 0x3003))));
             case COUNTED -> new Outcome.Counted(3);
             case DONE -> new Outcome.Done();
             case OVERTAKEN -> new Outcome.Overtaken();
@@ -200,6 +226,7 @@ final class Samples {
         List<SessionRecord.Answer> answers =
                 Stream.of(Outcome.Kind.values())
                         .filter(kind -> hasKinds || kind != Outcome.Kind.COUNTED)
+                        .filter(kind -> kind != Outcome.Kind.TRANSACTED)
                         .map(kind -> new SessionRecord.Answer(10 + kind.ordinal(), outcome(kind)))
                         .toList();
         return new Snapshot(
@@ -295,6 +322,14 @@ final class Samples {
         locks.add(new LockRecord(y, heldSet, waitingSet));
         locks.add(new LockRecord(r, takenUp, List.of()));
         locks.add(new LockRecord(s, List.of(permit), List.of(), 7));
+        LockName k = new LockName("k");
+        Claim ofKey = new Claim(new SessionId(0), 0, new LockRequest(k, 0, 0, "Redis key"));
+        Handover value = Handover.ofKey("redis", VALUE);
+        locks.add(
+                new LockRecord(
+                        k,
+                        new Grant(ofKey, 0x6600, 120_005, 150_000, SpareTokens.NONE, value),
+                        List.of()));
         List<SessionRecord> sessions = new ArrayList<>(older.sessions());
         Outcome refused = new Outcome.Refused(ErrorCode.TOO_MANY_PERMITS, "fewer");
         sessions.add(
@@ -306,7 +341,9 @@ final class Samples {
                         0x1003,
                         0,
                         0,
-                        List.of(new SessionRecord.Answer(1, refused))));
+                        List.of(
+                                new SessionRecord.Answer(1, refused),
+                                new SessionRecord.Answer(2, outcome(Outcome.Kind.TRANSACTED)))));
         return new Snapshot(
                 older.appliedIndex(),
                 older.clockMillis(),
@@ -331,7 +368,8 @@ final class Samples {
                                         500,
                                         123_000)),
                         123_700,
-                        "x"));
+                        "x"),
+                KEY_LIMITS);
     }
 
     private static LockRecord secondLock(int format, SessionId other) {

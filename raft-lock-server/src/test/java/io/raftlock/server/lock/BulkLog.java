@@ -1,9 +1,11 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -18,6 +20,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -119,6 +122,26 @@ final class BulkLog {
                         .toList();
         applyAll(count, at -> detach(session, lock.apply(at), tokens.get(at)));
         return tokens;
+    }
+
+    /** Takes the keys k0, k1 and so on, and returns their session. */
+    SessionId takeKeys(int count, String value) {
+        apply(new Command.SetKeyLimits(new KeyLimits(LEASE_MILLIS, false)));
+        SessionId session = open();
+        applyAll(count, at -> change(session, "k" + at, KeyTransaction.Action.TAKE, value));
+        return session;
+    }
+
+    Command change(SessionId session, String name, KeyTransaction.Action action, String value) {
+        Bytes bytes = new Bytes(value.getBytes(StandardCharsets.UTF_8));
+        KeyTransaction.Step step =
+                new KeyTransaction.Step(
+                        KeyTransaction.Guard.ALWAYS,
+                        new KeyTransaction.Change(0, action, bytes, LEASE_MILLIS));
+        KeyTransaction transaction =
+                new KeyTransaction(List.of(new LockName(name)), List.of(), List.of(step), false);
+        return next(
+                session, (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction));
     }
 
     SessionId open() {

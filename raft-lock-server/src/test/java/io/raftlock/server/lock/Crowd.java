@@ -25,6 +25,7 @@ enum Crowd {
     LATCHES,
     RESIZED_SEMAPHORES,
     RESERVATIONS,
+    KEYS,
     STATE_OF_FORMAT_5;
 
     WorkMeter measure(int size) {
@@ -52,6 +53,7 @@ enum Crowd {
                     case LATCHES -> TableCrowds::latches;
                     case RESIZED_SEMAPHORES -> TableCrowds::resizedSemaphores;
                     case RESERVATIONS -> TableCrowds::reservations;
+                    case KEYS -> TableCrowds::keys;
                     case STATE_OF_FORMAT_5 -> TableCrowds::stateOfFormat5;
                 };
         WorkMeter meter = new WorkMeter(size);

@@ -24,7 +24,7 @@ final class LeaderReads {
         meter.read("footprintBytes", LockStateMachine::footprintBytes);
         meter.read("addsState", state -> state.addsState(Command.of(acquire)));
         meter.read("wouldQueue", state -> state.wouldQueue(acquire));
-        meter.read("cachedHolds", state -> state.cachedHolds(acquire));
+        meter.read("cachedHolds", state -> state.cachedHolds(acquire, acquire.lock().names()));
         meter.read("claimState", state -> state.claimState(session, 600));
         meter.read("oldestHold", state -> state.oldestHold(name));
         meter.read("recalls", state -> state.recalls(session, 0));

@@ -47,6 +47,8 @@ enum Population {
     SETS_THAT_KEEP_LOCKS_FREE,
     RESERVATIONS,
     RESERVATIONS_TAKEN_UP,
+    KEYS,
+    KEYS_WITH_LONG_VALUES,
     CLOSED_LATCHES,
     OPEN_LATCHES,
     LATCHES_WITH_LONG_NAMES,
@@ -156,6 +158,8 @@ enum Population {
                                         at -> set(name(at) + "/", SET_SIZE, at));
                             };
                     case RESERVATIONS -> () -> log.reserveAll(count, at -> mutex(name(at), at));
+                    case KEYS -> () -> log.takeKeys(count, "value");
+                    case KEYS_WITH_LONG_VALUES -> () -> log.takeKeys(count, LONG);
                     case RESERVATIONS_TAKEN_UP ->
                             () -> {
                                 List<Long> tokens =

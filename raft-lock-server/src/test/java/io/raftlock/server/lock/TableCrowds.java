@@ -13,6 +13,7 @@ import static io.raftlock.server.lock.Outcome.Kind.SESSION_OPENED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -185,6 +186,17 @@ final class TableCrowds {
         LeaderReads.measure(meter, lock.name(), session);
         log.advanceMillis(LEASE_MILLIS);
         meter.apply("expire", DONE, new Command.ExpireHold(new LockName("r400"), tokens.get(400)));
+    }
+
+    static void keys(WorkMeter meter) {
+        BulkLog log = meter.log();
+        SessionId session = log.takeKeys(meter.size(), "v");
+        Outcome.Kind done = Outcome.Kind.TRANSACTED;
+        meter.apply("take", done, log.change(session, "new", Action.TAKE, "v"));
+        meter.apply("replace", done, log.change(session, "k100", Action.REPLACE, "w"));
+        meter.apply("expire", done, log.change(session, "k200", Action.EXPIRE, ""));
+        meter.apply("delete", done, log.change(session, "k300", Action.DELETE, ""));
+        meter.apply("limit", DONE, new Command.SetKeyLimits(new KeyLimits(1_000, false)));
     }
 
     static void stateOfFormat5(WorkMeter meter) {

@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.AcquireTerms;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -42,6 +43,10 @@ final class TestSession {
 
     Request.Acquire acquire(String name, long owner) {
         return acquire(name, owner, true, 0);
+    }
+
+    Request.Transact transact(KeyTransaction transaction) {
+        return new Request.Transact(id, ++lastNumber, answeredUpTo, transaction);
     }
 
     Request.Acquire tryAcquire(String name) {

@@ -243,7 +243,7 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, command.request(), ((Command.Numbered) command).extras());
-            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
+            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED, TRANSACT, SET_KEY_LIMITS ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.force((Command.ForceRelease) command, clockMillis);

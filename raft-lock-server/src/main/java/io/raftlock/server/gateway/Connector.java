@@ -1,4 +1,4 @@
-package io.raftlock.server.api;
+package io.raftlock.server.gateway;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -10,6 +10,7 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.tls.TlsLinks;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -21,23 +22,23 @@ import java.util.UUID;
 
 /**
  * Opens links to the leader. They never show the node's certificate: a caller has only its own
- * rights. Owned by the API's thread.
+ * rights. Owned by the gateway's thread.
  */
-final class Connector {
+public final class Connector {
     private static final int CONNECT_MILLIS = 1_000;
 
     private final EventLoop loop;
-    private final ApiNode node;
+    private final GatewayNode node;
     private final @Nullable TlsLinks tls;
     private final Bootstrap sockets;
     private final LocalAddress ownPort = new LocalAddress("raft-lock-" + UUID.randomUUID());
 
     /** For whom each link within the process is, by its address. */
-    private final Map<SocketAddress, HttpCaller> callers = new HashMap<>();
+    private final Map<SocketAddress, GatewayCaller> callers = new HashMap<>();
 
     private long count;
 
-    Connector(EventLoop loop, ApiNode node, @Nullable TlsLinks tls) {
+    public Connector(EventLoop loop, GatewayNode node, @Nullable TlsLinks tls) {
         this.loop = loop;
         this.node = node;
         this.tls = tls;
@@ -45,7 +46,7 @@ final class Connector {
     }
 
     /** Prepares links to this node. For the thread that starts it. */
-    void open() {
+    public void open() {
         new ServerBootstrap()
                 .group(loop)
                 .channel(LocalServerChannel.class)
@@ -55,15 +56,15 @@ final class Connector {
     }
 
     private void serve(Channel channel) {
-        HttpCaller caller = callers.get(channel.remoteAddress());
+        GatewayCaller caller = callers.get(channel.remoteAddress());
         if (caller == null) {
             channel.close();
         } else {
-            node.clientPort().serve(channel, caller.host() + " (HTTP)", caller.certificateName());
+            node.clientPort().serve(channel, caller.address(), caller.certificateName());
         }
     }
 
-    Link toThisNode(HttpCaller caller) {
+    public Link toThisNode(GatewayCaller caller) {
         count++;
         LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);
         callers.put(from, caller);
@@ -77,7 +78,7 @@ final class Connector {
         return link;
     }
 
-    Link to(HostPort leader, HttpCaller caller) {
+    public Link to(HostPort leader, GatewayCaller caller) {
         return new Link(
                 loop,
                 caller.login(),

@@ -1,4 +1,4 @@
-package io.raftlock.server.api;
+package io.raftlock.server.wire;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -6,10 +6,10 @@ import io.netty.channel.ChannelInitializer;
 import java.util.function.Consumer;
 
 /** Sets up each new channel with a function. */
-final class Initializer extends ChannelInitializer<Channel> {
+public final class Initializer extends ChannelInitializer<Channel> {
     private final Consumer<Channel> setUp;
 
-    Initializer(Consumer<Channel> setUp) {
+    public Initializer(Consumer<Channel> setUp) {
         this.setUp = setUp;
     }
 

@@ -1,4 +1,4 @@
-package io.raftlock.server.api;
+package io.raftlock.server.gateway;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -10,6 +10,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,9 @@ import java.util.function.Consumer;
 
 /**
  * A connection to the leader in the client protocol, for one caller and at most one session. Every
- * request gets an answer, at worst {@link Response.Unknown}. Owned by the API's thread.
+ * request gets an answer, at worst {@link Response.Unknown}. Owned by the gateway's thread.
  */
-final class Link {
+public final class Link {
     /** During a rolling upgrade, the leader may be older than this node. */
     private static final int OLDEST_VERSION = 2;
 
@@ -47,22 +48,22 @@ final class Link {
         onClose(this::stopIdleTimer);
     }
 
-    void onPush(Consumer<Response> listener) {
+    public void onPush(Consumer<Response> listener) {
         pushes = listener;
     }
 
     /** Returns the answer to Hello. */
-    CompletableFuture<Response> welcome() {
+    public CompletableFuture<Response> welcome() {
         return welcome;
     }
 
-    CompletableFuture<Response> attach(SessionKey session) {
-        return session.id().equals(attached)
-                ? CompletableFuture.completedFuture(new Response.Attached(session.id()))
-                : ask(new Request.Attach(session.id(), session.secret()));
+    public CompletableFuture<Response> attach(SessionId session, SessionSecret secret) {
+        return session.equals(attached)
+                ? CompletableFuture.completedFuture(new Response.Attached(session))
+                : ask(new Request.Attach(session, secret));
     }
 
-    CompletableFuture<Response> ask(Request request) {
+    public CompletableFuture<Response> ask(Request request) {
         if (!connection.isOpen()) {
             return CompletableFuture.completedFuture(new Response.NotLeader(""));
         }
@@ -102,19 +103,19 @@ final class Link {
         return response;
     }
 
-    int version() {
+    public int version() {
         return connection.conversation().version();
     }
 
-    boolean isIdle() {
+    public boolean isIdle() {
         return welcome.isDone() && connection.conversation().unanswered().isEmpty();
     }
 
-    void onClose(Runnable action) {
+    public void onClose(Runnable action) {
         connection.onClose(action);
     }
 
-    void close() {
+    public void close() {
         connection.close();
     }
 }

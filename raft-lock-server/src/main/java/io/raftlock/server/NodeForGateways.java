@@ -1,0 +1,26 @@
+package io.raftlock.server;
+
+import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.log.Leadership;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.net.ClientListener;
+import io.raftlock.server.net.NodeFacts;
+
+/** The parts of a node that its gateways use. */
+record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener clients)
+        implements GatewayNode {
+    @Override
+    public Leadership leadership() {
+        return log.leadership();
+    }
+
+    @Override
+    public String addressOfOther(String memberId) {
+        return facts.addressOfOther(memberId);
+    }
+
+    @Override
+    public ClientPort clientPort() {
+        return clients::adopt;
+    }
+}

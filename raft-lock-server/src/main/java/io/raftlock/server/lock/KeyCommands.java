@@ -1,0 +1,235 @@
+package io.raftlock.server.lock;
+
+import static io.raftlock.protocol.KeyTransaction.NO_EXPIRY;
+import static io.raftlock.protocol.KeyTransaction.NO_VALUE;
+
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Action;
+import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Carries out the transactions of the Redis port. A key is a reservation with a value, so it
+ * expires, is counted and is listed like any other. Owned by the state machine.
+ */
+final class KeyCommands {
+    private final Locks locks;
+    private final Quotas quotas;
+    private final Claims claims;
+    private KeyLimits limits = KeyLimits.NONE;
+
+    KeyCommands(Locks locks, Quotas quotas, Claims claims) {
+        this.locks = locks;
+        this.quotas = quotas;
+        this.claims = claims;
+    }
+
+    KeyLimits limits() {
+        return limits;
+    }
+
+    /** Keys that have more time left than the new limit keep it. */
+    Outcome setLimits(KeyLimits next) {
+        if (!RequestBounds.isDuration(next.maxTtlMillis())) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        limits = next;
+        return new Outcome.Done();
+    }
+
+    /** Whether a name that the transaction may take is free. */
+    boolean mayTake(KeyTransaction transaction) {
+        return transaction.taken().stream().anyMatch(name -> !exists(name));
+    }
+
+    /** Makes all changes whose guards agree, or none. */
+    Outcome transact(LogPosition at, Session session, KeyTransaction transaction) {
+        List<LockName> names = transaction.keys();
+        long trueTests = 0;
+        for (int index = 0; index < transaction.tests().size(); index++) {
+            KeyTransaction.Test test = transaction.tests().get(index);
+            trueTests |= isTrue(test, names.get(test.key())) ? 1L << index : 0;
+        }
+        List<Change> changes = new ArrayList<>(names.size());
+        List<LockName> taken = new ArrayList<>(names.size());
+        for (KeyTransaction.Step step : transaction.steps()) {
+            Change change = step.change();
+            LockName name = names.get(change.key());
+            // Whatever the guard says, so that a wrong expiry shows at the first attempt.
+            Outcome objection = objectionToExpiry(change.action(), change.millis());
+            if (objection == null && step.guard().admits(trueTests)) {
+                objection = objectionTo(session, name, change, changes);
+                changes.add(change);
+                if (change.action() == Action.TAKE) {
+                    taken.add(name);
+                }
+            }
+            if (objection != null) {
+                return objection;
+            }
+        }
+        Outcome overQuota = taken.isEmpty() ? null : quotas.objectionToLocks(session, taken);
+        if (overQuota != null) {
+            return overQuota;
+        }
+        List<@Nullable Grant> before = new ArrayList<>(names.size());
+        names.forEach(name -> before.add(keyOf(name)));
+        changes.forEach(change -> make(at, session, names.get(change.key()), change));
+        return new Outcome.Transacted(
+                new KeyResult(trueTests, !taken.isEmpty(), describe(transaction, before)));
+    }
+
+    private boolean isTrue(KeyTransaction.Test test, LockName name) {
+        Grant key = keyOf(name);
+        return switch (test.check()) {
+            case EXISTS -> exists(name);
+            case IS_KEY -> key != null;
+            case VALUE_IS -> key != null && test.value().equals(valueOf(key));
+            case VALUE_STARTS_WITH -> key != null && valueOf(key).startsWith(test.value());
+            case TTL_BELOW -> key != null && key.hasDeadline() && ttlMillis(key) < test.millis();
+        };
+    }
+
+    private boolean exists(LockName name) {
+        return locks.find(name) != null || locks.latches().has(name);
+    }
+
+    private @Nullable Grant holdOf(LockName name) {
+        Lock lock = locks.find(name);
+        Grant hold = lock == null ? null : lock.oldestGrant();
+        // An entry that has no room for more changes leaves an expired hold in place.
+        return hold == null || hold.isExpired(claims.clockMillis()) ? null : hold;
+    }
+
+    private @Nullable Grant keyOf(LockName name) {
+        Grant hold = holdOf(name);
+        return hold == null || hold.value() == null ? null : hold;
+    }
+
+    private static Bytes valueOf(Grant key) {
+        return Objects.requireNonNull(key.value());
+    }
+
+    private long ttlMillis(Grant key) {
+        return key.hasDeadline() ? key.deadlineMillis() - claims.clockMillis() : NO_EXPIRY;
+    }
+
+    private @Nullable Outcome objectionToExpiry(Action action, long millis) {
+        if (millis == NO_EXPIRY && action != Action.DELETE && action != Action.PROLONG) {
+            return limits.allowsNoExpiry()
+                    ? null
+                    : new Outcome.Refused(
+                            ErrorCode.INVALID_TTL,
+                            "a lock without an expiry would outlive a crashed holder: add PX or EX"
+                                    + " (a timeout, in most libraries), or set redis.allow-no-expiry");
+        }
+        return millis <= limits.maxTtlMillis()
+                ? null
+                : new Outcome.Refused(
+                        ErrorCode.INVALID_TTL,
+                        "an expiry of "
+                                + millis
+                                + " ms is above the limit of "
+                                + limits.maxTtlMillis()
+                                + " ms: use a shorter one and extend it, or raise redis.max-ttl");
+    }
+
+    private @Nullable Outcome objectionTo(
+            Session session, LockName name, Change change, List<Change> earlier) {
+        for (Change other : earlier) {
+            if (other.key() == change.key()) {
+                return new Outcome.Refused(ErrorCode.MALFORMED);
+            }
+        }
+        Grant key = keyOf(name);
+        Outcome notHolder = new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        return switch (change.action()) {
+            case TAKE -> exists(name) ? new Outcome.Refused(ErrorCode.NOT_AVAILABLE) : null;
+            case REPLACE, DELETE, EXPIRE -> key == null ? notHolder : null;
+            case PROLONG ->
+                    key == null || !key.hasDeadline()
+                            ? notHolder
+                            : objectionToExpiry(Action.EXPIRE, ttlMillis(key) + change.millis());
+            case ADOPT -> mayAdopt(session, holdOf(name)) ? null : notHolder;
+        };
+    }
+
+    private static boolean mayAdopt(Session session, @Nullable Grant hold) {
+        return hold != null
+                && hold.claim().session().equals(session.id())
+                && RequestBounds.canBeReserved(hold.claim().lock())
+                && !hold.claim().lock().terms().isCached()
+                && hold.minEndMillis() == 0
+                && session.recalls().forced(hold.claim().number()) == null;
+    }
+
+    private void make(LogPosition at, Session session, LockName name, Change change) {
+        long endMillis = change.millis() == NO_EXPIRY ? 0 : claims.clockMillis() + change.millis();
+        String client = session.usage().name();
+        if (change.action() == Action.TAKE) {
+            locks.add(newKey(at, name, client, change.value(), endMillis));
+            return;
+        }
+        Grant hold = Objects.requireNonNull(holdOf(name));
+        switch (change.action()) {
+            case TAKE -> throw new IllegalStateException("a free name has no hold");
+            case REPLACE ->
+                    locks.replace(
+                            hold,
+                            change.value().equals(valueOf(hold))
+                                    ? hold.until(endMillis)
+                                    // It stays with the quota that has admitted it.
+                                    : newKey(
+                                            at,
+                                            hold.claim().name(),
+                                            hold.toEntry().client(),
+                                            change.value(),
+                                            endMillis));
+            case DELETE -> claims.endKey(at, hold);
+            case EXPIRE -> locks.replace(hold, hold.until(endMillis));
+            case PROLONG ->
+                    locks.replace(hold, hold.until(hold.deadlineMillis() + change.millis()));
+            case ADOPT -> {
+                session.remove(hold.claim());
+                locks.replace(
+                        hold,
+                        Grant.key(
+                                hold.claim().name(),
+                                hold.token(),
+                                hold.sinceMillis(),
+                                endMillis,
+                                client,
+                                change.value()));
+            }
+        }
+    }
+
+    private Grant newKey(
+            LogPosition at, LockName name, String client, Bytes value, long endMillis) {
+        return Grant.key(name, claims.tokenAt(at), claims.clockMillis(), endMillis, client, value);
+    }
+
+    private List<KeyResult.Key> describe(KeyTransaction transaction, List<@Nullable Grant> before) {
+        List<KeyResult.Key> keys = new ArrayList<>(before.size());
+        for (Grant old : before) {
+            Grant now = keyOf(transaction.keys().get(keys.size()));
+            keys.add(
+                    new KeyResult.Key(
+                            old != null && transaction.readsValues() ? valueOf(old) : NO_VALUE,
+                            old == null ? 0 : ttlMillis(old),
+                            now == null || claims.isFromEarlierEpoch(now.token())
+                                    ? 0
+                                    : now.token()));
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,279 @@
+package io.raftlock.server.redis;
+
+import static io.raftlock.protocol.KeyTransaction.NO_EXPIRY;
+
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.server.redis.LuaValues.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * What a command on keys does in one branch, from a client or from a script. Its result is the
+ * value that a script would get.
+ */
+final class KeyCalls {
+    private static final Set<String> COMMANDS =
+            Set.of(
+                    "SET", "SETNX", "GET", "MGET", "EXISTS", "TTL", "PTTL", "EXPIRE", "PEXPIRE",
+                    "DEL", "UNLINK", "DELEX");
+
+    /** These make a lock only together with other commands. */
+    private static final Set<String> ONLY_IN_SCRIPTS =
+            Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE");
+
+    private static final long SECOND_MILLIS = 1_000;
+
+    /** Far above any limit, and far below an overflow. */
+    private static final long MAX_TIME = 1_000_000_000_000_000L;
+
+    private final Branch branch;
+    private final List<?> arguments;
+    private final String command;
+
+    /**
+     * @param arguments the command's name, and values of a script or words of a client
+     */
+    KeyCalls(Branch branch, List<?> arguments) {
+        this.branch = branch;
+        this.arguments = arguments;
+        command = Words.upper(word(0));
+    }
+
+    static boolean isCommand(String upperCase) {
+        return COMMANDS.contains(upperCase);
+    }
+
+    static void requireInScripts(String command) {
+        String name = Words.upper(command);
+        if (!isCommand(name) && !ONLY_IN_SCRIPTS.contains(name)) {
+            throw new UnsupportedScript("calls " + Words.shown(name));
+        }
+    }
+
+    static Refusal unconditionalSet() {
+        return new Refusal(
+                "ERR SET without a condition is not a lock, and raft-lock is not a cache: use SET key value NX PX milliseconds");
+    }
+
+    Object run() {
+        branch.spend(arguments.size());
+        return switch (command) {
+            case "SET" -> set();
+            case "SETNX", "MSETNX" -> setIfAllFree(command.equals("SETNX") ? 3 : Integer.MAX_VALUE);
+            case "SETEX" -> setWithExpiry(SECOND_MILLIS);
+            case "PSETEX" -> setWithExpiry(1);
+            case "MSET" -> setAll();
+            case "GET" -> branch.value(onlyKey());
+            case "MGET" -> new LuaValues.Table(allKeys().stream().map(branch::value).toList());
+            case "GETRANGE" -> prefix();
+            case "EXISTS" -> (double) allKeys().stream().filter(branch::exists).count();
+            case "TTL" -> branch.ttl(onlyKey(), SECOND_MILLIS);
+            case "PTTL" -> branch.ttl(onlyKey(), 1);
+            case "EXPIRE" -> expire(SECOND_MILLIS);
+            case "PEXPIRE" -> expire(1);
+            case "DEL", "UNLINK" -> (double) allKeys().stream().filter(this::delete).count();
+            case "DELEX" -> deleteIfEqual();
+            default -> throw Refusal.notALockCommand(command);
+        };
+    }
+
+    private Object set() {
+        requireCount(3, Integer.MAX_VALUE);
+        String condition = "";
+        String expected = "";
+        long millis = NO_EXPIRY;
+        for (int at = 3; at < arguments.size(); at++) {
+            String option = Words.upper(word(at));
+            boolean hasOperand = at + 1 < arguments.size();
+            if ((option.equals("NX") || option.equals("XX")) && condition.isEmpty()) {
+                condition = option;
+            } else if (option.equals("IFEQ") && condition.isEmpty() && hasOperand) {
+                condition = option;
+                expected = word(++at);
+            } else if (option.matches("[EP]X") && millis == NO_EXPIRY && hasOperand) {
+                millis = expiry(++at, option.equals("EX") ? SECOND_MILLIS : 1);
+            } else {
+                throw new Refusal(
+                        "ERR syntax error: SET takes one of NX, XX and IFEQ value, and one of EX seconds and PX milliseconds");
+            }
+        }
+        int key = key(1);
+        Bytes value = Words.value(word(2));
+        boolean isMet =
+                switch (condition) {
+                    case "NX" -> !branch.exists(key);
+                    case "XX" -> branch.isKey(key);
+                    case "IFEQ" -> hasValue(key, expected);
+                    default -> requireKnownHolder(key);
+                };
+        if (!isMet) {
+            return false;
+        }
+        branch.set(key, value, millis);
+        return ok();
+    }
+
+    /** A script may set a key that it has found free, or whose value it has compared. */
+    private boolean requireKnownHolder(int key) {
+        if (!branch.knowsHolder(key)) {
+            throw unconditionalSet();
+        }
+        return true;
+    }
+
+    private Object setWithExpiry(long unitMillis) {
+        requireCount(4, 4);
+        int key = key(1);
+        long millis = expiry(2, unitMillis);
+        requireKnownHolder(key);
+        branch.set(key, Words.value(word(3)), millis);
+        return ok();
+    }
+
+    private Object setIfAllFree(int mostWords) {
+        requireCount(3, mostWords);
+        if (keysOfPairs().stream().anyMatch(branch::exists)) {
+            return 0.0;
+        }
+        setAll();
+        return 1.0;
+    }
+
+    private Object setAll() {
+        List<Integer> keys = keysOfPairs();
+        for (int pair = 0; pair < keys.size(); pair++) {
+            requireKnownHolder(keys.get(pair));
+            branch.set(keys.get(pair), Words.value(word(2 * pair + 2)), NO_EXPIRY);
+        }
+        return ok();
+    }
+
+    private List<Integer> keysOfPairs() {
+        requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
+        List<Integer> keys = new ArrayList<>();
+        for (int at = 1; at < arguments.size(); at += 2) {
+            keys.add(key(at));
+        }
+        return keys;
+    }
+
+    private Object prefix() {
+        requireCount(4, 4);
+        int key = key(1);
+        long last = Words.integer(word(3));
+        if (Words.integer(word(2)) != 0 || last < 0 || last >= KeyTransaction.MAX_VALUE_BYTES) {
+            throw new UnsupportedScript("reads another part of a value than its start");
+        }
+        Object value = branch.value(key);
+        if (value instanceof String text) {
+            return text.substring(0, (int) Math.min(text.length(), last + 1));
+        }
+        return value.equals(false) ? "" : new LuaValues.Prefix(key, (int) last + 1);
+    }
+
+    private Object expire(long unitMillis) {
+        requireCount(3, Integer.MAX_VALUE);
+        if (arguments.size() > 3) {
+            throw new Refusal("ERR %s takes no options here: leave them out".formatted(command));
+        }
+        int key = key(1);
+        LuaValues.@Nullable Ttl ttl =
+                unitMillis == 1 && arguments.get(2) instanceof LuaValues.Ttl left ? left : null;
+        long millis = ttl == null ? millis(2, unitMillis) : 0;
+        if (!branch.isKey(key)) {
+            return 0.0;
+        }
+        if (ttl != null) {
+            branch.prolong(key, ttl);
+        } else if (millis > 0) {
+            branch.expire(key, millis);
+        } else {
+            branch.delete(key);
+        }
+        return 1.0;
+    }
+
+    private boolean delete(int key) {
+        boolean isKey = branch.isKey(key);
+        if (isKey) {
+            branch.delete(key);
+        }
+        return isKey;
+    }
+
+    private Object deleteIfEqual() {
+        requireCount(2, 4);
+        if (arguments.size() > 2 && (arguments.size() < 4 || !word(2).equalsIgnoreCase("IFEQ"))) {
+            throw new Refusal("ERR syntax error: DELEX takes a key, and optionally IFEQ value");
+        }
+        int key = key(1);
+        return (arguments.size() == 2 || hasValue(key, word(3))) && delete(key) ? 1.0 : 0.0;
+    }
+
+    private boolean hasValue(int key, String expected) {
+        Object value = branch.value(key);
+        return value instanceof LuaValues.Stored
+                ? branch.hadValue(key, expected)
+                : value.equals(expected);
+    }
+
+    private long expiry(int at, long unitMillis) {
+        long millis = millis(at, unitMillis);
+        if (millis <= 0) {
+            throw invalidExpiry();
+        }
+        return millis;
+    }
+
+    private long millis(int at, long unitMillis) {
+        long time = Words.integer(word(at));
+        if (Math.abs(time) > MAX_TIME) {
+            throw invalidExpiry();
+        }
+        return time * unitMillis;
+    }
+
+    private Refusal invalidExpiry() {
+        return new Refusal(
+                "ERR invalid expire time in '%s' command"
+                        .formatted(command.toLowerCase(Locale.ROOT)));
+    }
+
+    private int onlyKey() {
+        requireCount(2, 2);
+        return key(1);
+    }
+
+    private List<Integer> allKeys() {
+        requireCount(2, Integer.MAX_VALUE);
+        List<Integer> keys = new ArrayList<>();
+        for (int at = 1; at < arguments.size(); at++) {
+            keys.add(key(at));
+        }
+        return keys;
+    }
+
+    private int key(int at) {
+        return branch.key(word(at));
+    }
+
+    private String word(int at) {
+        return LuaValues.text(arguments.get(at));
+    }
+
+    private void requireCount(int least, int most) {
+        if (arguments.size() < least || arguments.size() > most) {
+            throw Words.wrongCount(List.of(command));
+        }
+    }
+
+    private static Status ok() {
+        return new Status(false, "OK");
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftlock.server.redis;
+
+import java.util.List;
+
+/** The syntax tree of a lock script. */
+final class Lua {
+    private Lua() {}
+
+    sealed interface Expression {}
+
+    /** One of the {@link LuaValues}. */
+    record Constant(Object value) implements Expression {}
+
+    record Name(String name) implements Expression {}
+
+    record Index(Expression table, Expression key) implements Expression {}
+
+    record Call(Expression function, List<Expression> arguments) implements Expression {}
+
+    record Unary(String operator, Expression operand) implements Expression {}
+
+    record Binary(String operator, Expression left, Expression right) implements Expression {}
+
+    record ListOf(List<Expression> elements) implements Expression {}
+
+    /** A table with the one field {@code ok} or {@code err}. */
+    record ReplyTable(boolean isError, Expression line) implements Expression {}
+
+    sealed interface Statement {}
+
+    record Local(List<String> names, List<Expression> values) implements Statement {}
+
+    record LocalFunction(String name, List<String> parameters, Block body) implements Statement {}
+
+    /** Assigns to a {@link Name} or an {@link Index}. */
+    record Assign(Expression target, Expression value) implements Statement {}
+
+    record Evaluate(Call call) implements Statement {}
+
+    record If(Expression condition, Block then, Statement otherwise) implements Statement {}
+
+    /** A loop over {@code ipairs} or {@code pairs} of a list. */
+    record ForEach(List<String> names, Expression list, Block body) implements Statement {}
+
+    record ForRange(String name, Expression first, Expression last, Expression step, Block body)
+            implements Statement {}
+
+    record Return(Expression value) implements Statement {}
+
+    record Break() implements Statement {}
+
+    record Block(List<Statement> statements) implements Statement {}
+}

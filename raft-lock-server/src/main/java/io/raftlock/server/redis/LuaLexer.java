@@ -1,0 +1,200 @@
+package io.raftlock.server.redis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Splits a script into the tokens of Lua 5.1. */
+final class LuaLexer {
+    static final int MAX_TOKENS = 1_000;
+
+    private static final Set<String> KEYWORDS =
+            Set.of(
+                    "and",
+                    "break",
+                    "do",
+                    "else",
+                    "elseif",
+                    "end",
+                    "false",
+                    "for",
+                    "function",
+                    "if",
+                    "in",
+                    "local",
+                    "nil",
+                    "not",
+                    "or",
+                    "repeat",
+                    "return",
+                    "then",
+                    "true",
+                    "until",
+                    "while");
+    private static final Set<String> PAIRS = Set.of("==", "~=", "<=", ">=", "..");
+    private static final String ESCAPES = "abfnrtv";
+    private static final String ESCAPED = "\007\b\f\n\r\t\013";
+
+    enum Kind {
+        NAME,
+        NUMBER,
+        STRING,
+        /** A keyword, an operator or punctuation. */
+        SYMBOL,
+        END
+    }
+
+    record Token(Kind kind, String text) {}
+
+    private final String source;
+    private int at;
+
+    private LuaLexer(String source) {
+        this.source = source;
+    }
+
+    /** Returns the tokens, of which the last is {@link Kind#END}. */
+    static List<Token> tokens(String source) {
+        LuaLexer lexer = new LuaLexer(source);
+        List<Token> tokens = new ArrayList<>();
+        while (lexer.skipBlanks()) {
+            if (tokens.size() == MAX_TOKENS) {
+                throw new UnsupportedScript("has more than %d tokens".formatted(MAX_TOKENS));
+            }
+            tokens.add(lexer.next());
+        }
+        tokens.add(new Token(Kind.END, "the end"));
+        return tokens;
+    }
+
+    /** Skips white space and comments, and returns whether a token follows. */
+    private boolean skipBlanks() {
+        while (at < source.length()) {
+            if (source.startsWith("--", at)) {
+                at += 2;
+                skipComment();
+            } else if (" \t\r\n\f\013".indexOf(peek(0)) >= 0) {
+                at++;
+            } else {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void skipComment() {
+        if (bracketLevel() >= 0) {
+            String unused = longString();
+            return;
+        }
+        while (at < source.length() && peek(0) != '\n' && peek(0) != '\r') {
+            at++;
+        }
+    }
+
+    private Token next() {
+        char first = peek(0);
+        int start = at;
+        if (isDigit(first) || (first == '.' && isDigit(peek(1)))) {
+            return new Token(Kind.NUMBER, number());
+        }
+        if (isLetter(first)) {
+            while (isLetter(peek(0)) || isDigit(peek(0))) {
+                at++;
+            }
+            String word = source.substring(start, at);
+            return new Token(KEYWORDS.contains(word) ? Kind.SYMBOL : Kind.NAME, word);
+        }
+        if (first == '"' || first == '\'') {
+            return new Token(Kind.STRING, quoted(first));
+        }
+        if (bracketLevel() >= 0) {
+            return new Token(Kind.STRING, longString());
+        }
+        at += PAIRS.contains("" + first + peek(1)) ? 2 : 1;
+        return new Token(Kind.SYMBOL, source.substring(start, at));
+    }
+
+    private String number() {
+        int start = at;
+        while (isDigit(peek(0)) || peek(0) == '.') {
+            at++;
+        }
+        if (peek(0) == 'e' || peek(0) == 'E') {
+            at += peek(1) == '+' || peek(1) == '-' ? 2 : 1;
+        }
+        while (isLetter(peek(0)) || isDigit(peek(0))) {
+            at++;
+        }
+        return source.substring(start, at);
+    }
+
+    private String quoted(char quote) {
+        StringBuilder text = new StringBuilder();
+        at++;
+        while (peek(0) != quote) {
+            if (at >= source.length() || peek(0) == '\n' || peek(0) == '\r') {
+                throw new UnsupportedScript("has a string that does not end");
+            }
+            char next = source.charAt(at++);
+            text.append(next == '\\' ? escape() : next);
+        }
+        at++;
+        return text.toString();
+    }
+
+    private char escape() {
+        char first = peek(0);
+        if (ESCAPES.indexOf(first) >= 0) {
+            at++;
+            return ESCAPED.charAt(ESCAPES.indexOf(first));
+        }
+        if (first == '\\' || first == '"' || first == '\'') {
+            at++;
+            return first;
+        }
+        int start = at;
+        while (isDigit(peek(0)) && at < start + 3) {
+            at++;
+        }
+        int code = at == start ? Integer.MAX_VALUE : Integer.parseInt(source, start, at, 10);
+        if (code > 0xFF) {
+            throw new UnsupportedScript("has an unknown escape in a string");
+        }
+        return (char) code;
+    }
+
+    /** Returns the number of equals signs in an opening long bracket, or -1 if there is none. */
+    private int bracketLevel() {
+        int level = 0;
+        while (peek(0) == '[' && peek(level + 1) == '=') {
+            level++;
+        }
+        return peek(0) == '[' && peek(level + 1) == '[' ? level : -1;
+    }
+
+    private String longString() {
+        int level = bracketLevel();
+        String closing = "]" + "=".repeat(level) + "]";
+        int start = at + closing.length();
+        int end = source.indexOf(closing, start);
+        if (end < 0) {
+            throw new UnsupportedScript("has a long string or comment that does not end");
+        }
+        at = end + closing.length();
+        String text = source.substring(start, end).replaceAll("\r\n|\n\r|\r", "\n");
+        return text.startsWith("\n") ? text.substring(1) : text;
+    }
+
+    private char peek(int ahead) {
+        return at + ahead < source.length() ? source.charAt(at + ahead) : '\0';
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static boolean isLetter(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+    }
+}

@@ -1,0 +1,140 @@
+package io.raftlock.server.redis;
+
+import static io.raftlock.server.redis.LuaValues.NIL;
+
+import io.raftlock.server.redis.LuaValues.Status;
+import io.raftlock.server.redis.LuaValues.Table;
+
+import java.util.List;
+import java.util.Set;
+
+/** The functions that a script can call, by their full names. */
+final class LuaLibrary {
+    private static final Set<String> NAMES =
+            Set.of(
+                    "redis",
+                    "redis.call",
+                    "redis.pcall",
+                    "redis.status_reply",
+                    "redis.error_reply",
+                    "redis.replicate_commands",
+                    "tonumber",
+                    "tostring",
+                    "type",
+                    "unpack",
+                    "table",
+                    "table.insert",
+                    "string",
+                    "string.sub",
+                    "math",
+                    "math.floor",
+                    "math.ceil");
+
+    /** A function of the library, or a table of such functions. */
+    record Member(String name) {
+        Member {
+            if (!NAMES.contains(name)) {
+                throw new UnsupportedScript("uses '%s'".formatted(Words.shown(name)));
+            }
+        }
+    }
+
+    private final Branch branch;
+
+    LuaLibrary(Branch branch) {
+        this.branch = branch;
+    }
+
+    /** Calls any function but {@code unpack}, which has several results. */
+    Object call(Member function, List<Object> arguments) {
+        return switch (function.name()) {
+            // They are alike, as a command that would fail refuses the whole script.
+            case "redis.call", "redis.pcall" -> command(arguments);
+            case "redis.status_reply" -> new Status(false, line(only(arguments)));
+            case "redis.error_reply" -> error(line(only(arguments)));
+            case "redis.replicate_commands" -> true;
+            case "tonumber" -> LuaValues.toNumber(only(arguments));
+            case "tostring" -> toText(only(arguments));
+            case "type" -> typeOf(only(arguments));
+            case "table.insert" -> insert(arguments);
+            case "string.sub" -> substring(arguments);
+            case "math.floor" -> Math.floor(LuaValues.number(only(arguments)));
+            case "math.ceil" -> Math.ceil(LuaValues.number(only(arguments)));
+            default -> throw new UnsupportedScript("calls '%s' there".formatted(function.name()));
+        };
+    }
+
+    private Object command(List<Object> arguments) {
+        KeyCalls.requireInScripts(LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
+        return new KeyCalls(branch, arguments).run();
+    }
+
+    private static Object only(List<Object> arguments) {
+        if (arguments.size() != 1) {
+            throw wrongArguments();
+        }
+        return arguments.get(0);
+    }
+
+    static String line(Object value) {
+        if (value instanceof String text && text.matches("[^-\0\r\n][^\0\r\n]*")) {
+            return text;
+        }
+        throw new UnsupportedScript("has a status or an error that is not a plain line");
+    }
+
+    /** Redis takes the first word for the code, and gives a single word the usual one. */
+    private static Status error(String line) {
+        return new Status(true, line.contains(" ") ? line : "ERR " + line);
+    }
+
+    private static String toText(Object value) {
+        if (value == NIL) {
+            return "nil";
+        }
+        return value instanceof Boolean ? value.toString() : LuaValues.text(value);
+    }
+
+    private String typeOf(Object value) {
+        if (value instanceof LuaValues.Stored stored) {
+            return branch.existed(stored.key()) ? "string" : "boolean";
+        } else if (value instanceof String || value instanceof LuaValues.Prefix) {
+            return "string";
+        } else if (value instanceof Double || value instanceof LuaValues.Ttl) {
+            return "number";
+        } else if (value instanceof Table || value instanceof Status) {
+            return "table";
+        } else if (value instanceof Boolean) {
+            return "boolean";
+        } else if (value == NIL) {
+            return "nil";
+        }
+        throw wrongArguments();
+    }
+
+    private static Object insert(List<Object> arguments) {
+        if (arguments.size() == 2 && arguments.get(0) instanceof Table table) {
+            table.set(table.length() + 1L, arguments.get(1));
+            return NIL;
+        }
+        throw wrongArguments();
+    }
+
+    private static String substring(List<Object> arguments) {
+        if (arguments.size() != 3) {
+            throw wrongArguments();
+        }
+        String text = LuaValues.text(arguments.get(0));
+        long first = LuaValues.whole(arguments.get(1));
+        long last = LuaValues.whole(arguments.get(2));
+        if (first < 1 || last < 0 || last > Integer.MAX_VALUE) {
+            throw wrongArguments();
+        }
+        int end = (int) Math.min(last, text.length());
+        return first > end ? "" : text.substring((int) first - 1, end);
+    }
+
+    private static UnsupportedScript wrongArguments() {
+        return new UnsupportedScript("calls a function with other arguments than the usual ones");
+    }
+}

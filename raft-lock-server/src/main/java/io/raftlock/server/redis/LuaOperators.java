@@ -1,0 +1,137 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.server.redis.LuaValues.Prefix;
+import io.raftlock.server.redis.LuaValues.Stored;
+import io.raftlock.server.redis.LuaValues.Ttl;
+
+/** Lua's operators. Where a result depends on the cluster, they ask the {@link Branch}. */
+final class LuaOperators {
+    private static final int MAX_STRING_BYTES = 1_024;
+
+    private final Branch branch;
+
+    LuaOperators(Branch branch) {
+        this.branch = branch;
+    }
+
+    boolean isTrue(Object value) {
+        if (value instanceof Stored stored) {
+            return branch.existed(stored.key());
+        }
+        return value != LuaValues.NIL && !value.equals(false);
+    }
+
+    Object unary(String operator, Object operand) {
+        return switch (operator) {
+            case "not" -> !isTrue(operand);
+            case "-" -> -LuaValues.number(operand);
+            case "#" -> (double) length(operand);
+            default -> operand;
+        };
+    }
+
+    private static int length(Object value) {
+        if (value instanceof LuaValues.Table table) {
+            return table.length();
+        }
+        if (value instanceof String text) {
+            return text.length();
+        }
+        throw new UnsupportedScript("takes the length of something else than a list or a string");
+    }
+
+    Object binary(String operator, Object left, Object right) {
+        return switch (operator) {
+            case "==" -> isEqual(left, right);
+            case "~=" -> !isEqual(left, right);
+            case "<" -> isLess(left, right);
+            case ">" -> isLess(right, left);
+            case "<=" -> !isLess(right, left);
+            case ">=" -> !isLess(left, right);
+            case ".." -> concat(LuaValues.text(left) + LuaValues.text(right));
+            case "+" -> right instanceof Ttl ? add(right, left, 1) : add(left, right, 1);
+            case "-" -> add(left, right, -1);
+            case "*" -> finite(LuaValues.number(left) * LuaValues.number(right));
+            default -> finite(LuaValues.number(left) / LuaValues.number(right));
+        };
+    }
+
+    private static String concat(String text) {
+        if (text.length() > MAX_STRING_BYTES) {
+            throw new UnsupportedScript(
+                    "makes a string of more than %d bytes".formatted(MAX_STRING_BYTES));
+        }
+        return text;
+    }
+
+    private static Object add(Object left, Object right, int sign) {
+        if (left instanceof Ttl ttl && ttl.unitMillis() == 1) {
+            long added = ttl.addedMillis() + sign * LuaValues.whole(right);
+            return new Ttl(ttl.key(), LuaValues.whole((double) added), 1);
+        }
+        return finite(LuaValues.number(left) + sign * LuaValues.number(right));
+    }
+
+    private static double finite(double number) {
+        if (!Double.isFinite(number)) {
+            throw new UnsupportedScript("computes a number that is not finite");
+        }
+        return number;
+    }
+
+    private boolean isEqual(Object left, Object right) {
+        if (isUnknown(right)) {
+            if (isUnknown(left)) {
+                throw new UnsupportedScript("compares two results of commands");
+            }
+            return isEqual(right, left);
+        }
+        if (left instanceof Stored stored) {
+            return right instanceof String value
+                    ? branch.hadValue(stored.key(), value)
+                    : right.equals(false) && !branch.existed(stored.key());
+        }
+        if (left instanceof Prefix prefix) {
+            return right instanceof String value && isPrefix(prefix, value);
+        }
+        if (left instanceof Ttl ttl) {
+            return right instanceof Double && !isLess(ttl, right) && !isLess(right, ttl);
+        }
+        if (left instanceof Double one && right instanceof Double other) {
+            return one.doubleValue() == other.doubleValue();
+        }
+        return left.equals(right);
+    }
+
+    private static boolean isUnknown(Object value) {
+        return value instanceof Stored || value instanceof Prefix || value instanceof Ttl;
+    }
+
+    private boolean isPrefix(Prefix prefix, String value) {
+        if (value.isEmpty()) {
+            throw new UnsupportedScript("compares a part of a value with an empty string");
+        }
+        return value.length() < prefix.length()
+                ? branch.hadValue(prefix.key(), value)
+                : value.length() == prefix.length() && branch.hadPrefix(prefix.key(), value);
+    }
+
+    private boolean isLess(Object left, Object right) {
+        if (left instanceof Double one && right instanceof Double other) {
+            return one < other;
+        }
+        if (left instanceof Ttl ttl && right instanceof Double bound) {
+            return isBelow(ttl, Math.ceil(bound));
+        }
+        if (left instanceof Double bound && right instanceof Ttl ttl) {
+            return !isBelow(ttl, Math.floor(bound) + 1);
+        }
+        throw new UnsupportedScript("orders something else than a number and a number or a TTL");
+    }
+
+    private boolean isBelow(Ttl ttl, double bound) {
+        long unit = ttl.unitMillis();
+        return branch.hadLessLeft(
+                ttl.key(), LuaValues.whole(bound) * unit - unit / 2 - ttl.addedMillis());
+    }
+}

@@ -1,0 +1,322 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.server.redis.Lua.Block;
+import io.raftlock.server.redis.Lua.Constant;
+import io.raftlock.server.redis.Lua.Expression;
+import io.raftlock.server.redis.Lua.Statement;
+import io.raftlock.server.redis.LuaLexer.Kind;
+import io.raftlock.server.redis.LuaLexer.Token;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Parses the subset of Lua 5.1 that lock scripts use, and refuses the rest. */
+final class LuaParser {
+    static final int MAX_SCRIPT_BYTES = 8 * 1024;
+
+    private static final int MAX_DEPTH = 50;
+    private static final int UNARY_PRIORITY = 7;
+    private static final Map<String, Integer> PRIORITIES =
+            Map.ofEntries(
+                    Map.entry("or", 1),
+                    Map.entry("and", 2),
+                    Map.entry("<", 3),
+                    Map.entry(">", 3),
+                    Map.entry("<=", 3),
+                    Map.entry(">=", 3),
+                    Map.entry("~=", 3),
+                    Map.entry("==", 3),
+                    Map.entry("..", 4),
+                    Map.entry("+", 5),
+                    Map.entry("-", 5),
+                    Map.entry("*", 6),
+                    Map.entry("/", 6));
+    private static final Set<String> BLOCK_ENDS = Set.of("end", "else", "elseif");
+    private static final Set<Expression> COMMAND_CALLS =
+            Set.of(
+                    new Lua.Index(new Lua.Name("redis"), new Constant("call")),
+                    new Lua.Index(new Lua.Name("redis"), new Constant("pcall")));
+
+    private final List<Token> tokens;
+    private int at;
+    private int depth;
+    private boolean isInLoop;
+
+    private LuaParser(List<Token> tokens) {
+        this.tokens = tokens;
+    }
+
+    /**
+     * Parses a script.
+     *
+     * @throws UnsupportedScript if it is outside the subset, or names a command that is
+     */
+    static Block parse(String source) {
+        if (source.length() > MAX_SCRIPT_BYTES) {
+            throw new UnsupportedScript("has more than %d bytes".formatted(MAX_SCRIPT_BYTES));
+        }
+        LuaParser parser = new LuaParser(LuaLexer.tokens(source));
+        Block script = parser.block();
+        if (parser.peek().kind() != Kind.END) {
+            throw parser.unexpected();
+        }
+        return script;
+    }
+
+    private Block block() {
+        descend();
+        List<Statement> statements = new ArrayList<>();
+        while (!isAtBlockEnd()) {
+            Statement next = statement();
+            statements.add(next);
+            accept(";");
+            if (next instanceof Lua.Return || next instanceof Lua.Break) {
+                break;
+            }
+        }
+        depth--;
+        return new Block(List.copyOf(statements));
+    }
+
+    private boolean isAtBlockEnd() {
+        return peek().kind() == Kind.END
+                || (peek().kind() == Kind.SYMBOL && BLOCK_ENDS.contains(peek().text()));
+    }
+
+    /** Reads a block and its {@code end}. */
+    private Block body(boolean isLoop) {
+        boolean wasInLoop = isInLoop;
+        isInLoop = isLoop;
+        Block body = block();
+        isInLoop = wasInLoop;
+        expect("end");
+        return body;
+    }
+
+    private Statement statement() {
+        if (accept("if")) {
+            return conditional();
+        } else if (accept("local")) {
+            return accept("function") ? function() : local();
+        } else if (accept("for")) {
+            return loop();
+        } else if (accept("do")) {
+            return body(isInLoop);
+        } else if (accept("return")) {
+            return new Lua.Return(
+                    isAtBlockEnd() || is(";") ? new Constant(LuaValues.NIL) : expression(0));
+        } else if (isInLoop && accept("break")) {
+            return new Lua.Break();
+        }
+        boolean isInParentheses = is("(");
+        Expression first = suffixed();
+        if (first instanceof Lua.Call call) {
+            return new Lua.Evaluate(call);
+        }
+        if (isInParentheses) {
+            throw unexpected();
+        }
+        expect("=");
+        return new Lua.Assign(first, expression(0));
+    }
+
+    private Statement conditional() {
+        descend();
+        Expression condition = expression(0);
+        expect("then");
+        Block then = block();
+        Statement otherwise = new Block(List.of());
+        if (accept("elseif")) {
+            otherwise = conditional();
+        } else if (accept("else")) {
+            otherwise = body(isInLoop);
+        } else {
+            expect("end");
+        }
+        depth--;
+        return new Lua.If(condition, then, otherwise);
+    }
+
+    private Statement local() {
+        return new Lua.Local(names(), accept("=") ? expressions() : List.of());
+    }
+
+    private Statement function() {
+        String name = name();
+        expect("(");
+        List<String> parameters = is(")") ? List.of() : names();
+        expect(")");
+        return new Lua.LocalFunction(name, parameters, body(false));
+    }
+
+    private Statement loop() {
+        List<String> names = names();
+        if (names.size() == 1 && accept("=")) {
+            Expression first = expression(0);
+            expect(",");
+            Expression last = expression(0);
+            Expression step = accept(",") ? expression(0) : new Constant(1.0);
+            expect("do");
+            return new Lua.ForRange(names.get(0), first, last, step, body(true));
+        }
+        expect("in");
+        String iterator = name();
+        if (!iterator.equals("ipairs") && !iterator.equals("pairs")) {
+            throw new UnsupportedScript("loops with something else than ipairs or pairs");
+        }
+        expect("(");
+        Expression list = expression(0);
+        expect(")");
+        expect("do");
+        return new Lua.ForEach(names, list, body(true));
+    }
+
+    /** Reads the names of new variables. */
+    private List<String> names() {
+        List<String> names = new ArrayList<>();
+        do {
+            names.add(name());
+        } while (accept(","));
+        if (names.contains("ipairs") || names.contains("pairs")) {
+            throw new UnsupportedScript("redefines ipairs or pairs");
+        }
+        return names;
+    }
+
+    private List<Expression> expressions() {
+        List<Expression> all = new ArrayList<>();
+        do {
+            all.add(expression(0));
+        } while (accept(","));
+        return all;
+    }
+
+    /** Reads operands for as long as their operators bind more tightly than this. */
+    private Expression expression(int priority) {
+        descend();
+        Expression left =
+                is("not") || is("-") || is("#")
+                        ? new Lua.Unary(take().text(), expression(UNARY_PRIORITY))
+                        : simple();
+        while (peek().kind() == Kind.SYMBOL
+                && PRIORITIES.getOrDefault(peek().text(), 0) > priority) {
+            String operator = take().text();
+            left = new Lua.Binary(operator, left, expression(PRIORITIES.getOrDefault(operator, 0)));
+        }
+        depth--;
+        return left;
+    }
+
+    private Expression simple() {
+        if (peek().kind() == Kind.NUMBER) {
+            return new Constant(LuaValues.number(take().text()));
+        } else if (peek().kind() == Kind.STRING) {
+            return new Constant(take().text());
+        } else if (is("true") || is("false")) {
+            return new Constant(take().text().equals("true"));
+        } else if (accept("nil")) {
+            return new Constant(LuaValues.NIL);
+        }
+        return accept("{") ? table() : suffixed();
+    }
+
+    private Expression table() {
+        if (peek().kind() == Kind.NAME && tokens.get(at + 1).equals(new Token(Kind.SYMBOL, "="))) {
+            String field = name();
+            if (!field.equals("ok") && !field.equals("err")) {
+                throw new UnsupportedScript("has a table with another field than ok or err");
+            }
+            expect("=");
+            Expression line = expression(0);
+            expect("}");
+            return new Lua.ReplyTable(field.equals("err"), line);
+        }
+        List<Expression> elements = is("}") ? List.of() : expressions();
+        expect("}");
+        return new Lua.ListOf(elements);
+    }
+
+    private Expression suffixed() {
+        Expression prefix;
+        if (accept("(")) {
+            prefix = new Lua.Unary("()", expression(0));
+            expect(")");
+        } else {
+            prefix = new Lua.Name(name());
+        }
+        while (is(".") || is("[") || is("(")) {
+            if (accept(".")) {
+                prefix = new Lua.Index(prefix, new Constant(name()));
+            } else if (accept("[")) {
+                prefix = new Lua.Index(prefix, expression(0));
+                expect("]");
+            } else {
+                prefix = call(prefix);
+            }
+        }
+        return prefix;
+    }
+
+    private Expression call(Expression function) {
+        expect("(");
+        List<Expression> arguments = is(")") ? List.of() : expressions();
+        expect(")");
+        // Already here, so that SCRIPT LOAD refuses the scripts of a cache or a queue.
+        if (COMMAND_CALLS.contains(function)
+                && !arguments.isEmpty()
+                && arguments.get(0) instanceof Constant first
+                && first.value() instanceof String command) {
+            KeyCalls.requireInScripts(command);
+        }
+        return new Lua.Call(function, arguments);
+    }
+
+    private void descend() {
+        if (++depth > MAX_DEPTH) {
+            throw new UnsupportedScript("is nested too deeply");
+        }
+    }
+
+    private String name() {
+        if (peek().kind() != Kind.NAME) {
+            throw unexpected();
+        }
+        return take().text();
+    }
+
+    private Token peek() {
+        return tokens.get(at);
+    }
+
+    private Token take() {
+        return tokens.get(at++);
+    }
+
+    private boolean is(String symbol) {
+        return peek().kind() == Kind.SYMBOL && peek().text().equals(symbol);
+    }
+
+    private boolean accept(String symbol) {
+        boolean isNext = is(symbol);
+        at += isNext ? 1 : 0;
+        return isNext;
+    }
+
+    private void expect(String symbol) {
+        if (!accept(symbol)) {
+            throw unexpected();
+        }
+    }
+
+    private UnsupportedScript unexpected() {
+        return new UnsupportedScript(
+                switch (peek().kind()) {
+                    case END -> "ends too early";
+                    case STRING -> "has an unexpected string";
+                    case NAME, NUMBER, SYMBOL ->
+                            "has an unexpected '%s'".formatted(Words.shown(peek().text()));
+                });
+    }
+}

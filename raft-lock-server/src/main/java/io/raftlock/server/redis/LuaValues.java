@@ -1,0 +1,145 @@
+package io.raftlock.server.redis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The values of a script: {@link #NIL}, a {@link Boolean}, a {@link Double}, a {@link String}, or
+ * one of the types here. Some stand for what the cluster will find, since a script is analysed
+ * before that is known.
+ */
+final class LuaValues {
+    static final Object NIL = Nil.NIL;
+
+    private static final Pattern DECIMAL =
+            Pattern.compile("\\s*+[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][-+]?[0-9]++)?\\s*+");
+
+    /** What C reads as a number too, or cuts short. */
+    private static final Pattern OTHER_NUMBER =
+            Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");
+
+    /** Lua writes whole numbers below this without an exponent. */
+    private static final double MAX_EXACT = 1e14;
+
+    private LuaValues() {}
+
+    private enum Nil {
+        NIL
+    }
+
+    /** A table with the keys 1, 2 and so on. It has no gaps, where Lua's length is undefined. */
+    static final class Table {
+        private final List<Object> elements = new ArrayList<>();
+
+        Table(List<?> first) {
+            first.forEach(element -> set(length() + 1L, element));
+        }
+
+        List<Object> elements() {
+            return elements;
+        }
+
+        int length() {
+            return elements.size();
+        }
+
+        Object get(long key) {
+            return key >= 1 && key <= length() ? elements.get((int) key - 1) : NIL;
+        }
+
+        void set(long key, Object value) {
+            if (value == NIL || key < 1 || key > length() + 1) {
+                throw new UnsupportedScript("makes a table that is not a list without gaps");
+            }
+            if (key > length()) {
+                elements.add(value);
+            } else {
+                elements.set((int) key - 1, value);
+            }
+        }
+    }
+
+    /** A table with the one field {@code ok} or {@code err}. Equal to itself alone. */
+    static final class Status {
+        final boolean isError;
+        final String line;
+
+        Status(boolean isError, String line) {
+            this.isError = isError;
+            this.line = line;
+        }
+    }
+
+    /** What GET returns for a key before any change: its value, or false. */
+    record Stored(int key) {}
+
+    /** The first bytes of the value of a key before any change. */
+    record Prefix(int key, int length) {}
+
+    /**
+     * The time that a key has left, which is known to have an expiry.
+     *
+     * @param addedMillis to what was left before any change
+     * @param unitMillis to which the sum is rounded
+     */
+    record Ttl(int key, long addedMillis, long unitMillis) {
+        long of(long leftMillis) {
+            return Math.floorDiv(leftMillis + addedMillis + unitMillis / 2, unitMillis);
+        }
+    }
+
+    /** The fencing token of a key. */
+    record Token(int key) {}
+
+    /** Returns the number that {@code tonumber} makes of a value, or {@link #NIL}. */
+    static Object toNumber(Object value) {
+        if (value instanceof Double || value instanceof Ttl) {
+            return value;
+        }
+        if (value instanceof Stored || value instanceof Prefix) {
+            throw new UnsupportedScript("computes with the value of a key");
+        }
+        if (value instanceof String text) {
+            if (DECIMAL.matcher(text).matches()) {
+                return Double.valueOf(text.strip());
+            }
+            if (OTHER_NUMBER.matcher(text).matches()) {
+                throw new UnsupportedScript("has a number that is not decimal");
+            }
+        }
+        return NIL;
+    }
+
+    static double number(Object value) {
+        if (toNumber(value) instanceof Double number) {
+            return number;
+        }
+        throw new UnsupportedScript(
+                value instanceof Ttl
+                        ? "does more with a TTL than to compare it or add to it"
+                        : "computes with something that is not a number");
+    }
+
+    static long whole(Object value) {
+        double number = number(value);
+        if (number != Math.rint(number) || Math.abs(number) >= MAX_EXACT) {
+            throw new UnsupportedScript("uses a number that is not whole, or is too large");
+        }
+        return (long) number;
+    }
+
+    /** Returns a string, or a number as a string. */
+    static String text(Object value) {
+        if (value instanceof String text) {
+            return text;
+        }
+        if (value instanceof Double number && !number.equals(-0.0)) {
+            return Long.toString(whole(number));
+        }
+        throw new UnsupportedScript(
+                value == NIL
+                        ? "uses nil as a string, perhaps for lack of a key or an argument"
+                        : "uses something as a string that is not one of its arguments or constants");
+    }
+}

@@ -1,0 +1,275 @@
+package io.raftlock.server.redis;
+
+import static io.raftlock.server.redis.LuaValues.NIL;
+
+import io.raftlock.server.redis.Lua.Expression;
+import io.raftlock.server.redis.Lua.Statement;
+import io.raftlock.server.redis.LuaLibrary.Member;
+import io.raftlock.server.redis.LuaValues.Status;
+import io.raftlock.server.redis.LuaValues.Table;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Follows one branch of a script with the arguments of a call. It changes nothing: the {@link
+ * Branch} notes what the script would do.
+ */
+final class LuaWalk {
+    private static final int MAX_DEPTH = 120;
+    private static final Member UNPACK = new Member("unpack");
+
+    /** The result of a statement that leaves its loop. */
+    private static final Object BREAK = new Object();
+
+    /** A local variable, and through it all that were declared before. */
+    private static final class Variable {
+        final String name;
+        final @Nullable Variable outer;
+        Object value;
+
+        Variable(String name, Object value, @Nullable Variable outer) {
+            this.name = name;
+            this.value = value;
+            this.outer = outer;
+        }
+    }
+
+    private static final class Closure {
+        final Lua.LocalFunction function;
+        final Variable scope;
+
+        Closure(Lua.LocalFunction function, Variable scope) {
+            this.function = function;
+            this.scope = scope;
+        }
+    }
+
+    private final Branch branch;
+    private final LuaOperators operators;
+    private final LuaLibrary library;
+    private final Table keys;
+    private final Table arguments;
+    private @Nullable Variable scope;
+    private int depth;
+
+    LuaWalk(Branch branch, List<String> keys, List<String> arguments) {
+        this.branch = branch;
+        this.keys = new Table(keys);
+        this.arguments = new Table(arguments);
+        branch.spend(keys.size() + arguments.size());
+        operators = new LuaOperators(branch);
+        library = new LuaLibrary(branch);
+    }
+
+    /** Returns the result of a script, or of the body of a function. */
+    Object resultOf(Lua.Block body) {
+        Object result = run(body);
+        return result == null ? NIL : result;
+    }
+
+    /** Returns what the statement returns, {@link #BREAK}, or null to go on. */
+    private @Nullable Object run(Statement statement) {
+        descend();
+        Object result = null;
+        if (statement instanceof Lua.Block block) {
+            result = run(block, List.of(), List.of());
+        } else if (statement instanceof Lua.If test) {
+            result =
+                    run(operators.isTrue(value(test.condition())) ? test.then() : test.otherwise());
+        } else if (statement instanceof Lua.Return done) {
+            result = value(done.value());
+        } else if (statement instanceof Lua.Local local) {
+            declare(local.names(), values(local.values()));
+        } else if (statement instanceof Lua.Evaluate call) {
+            value(call.call());
+        } else if (statement instanceof Lua.Assign assign) {
+            assign(assign.target(), assign.value());
+        } else if (statement instanceof Lua.ForEach loop) {
+            result = forEach(loop);
+        } else if (statement instanceof Lua.ForRange loop) {
+            result = forRange(loop);
+        } else if (statement instanceof Lua.LocalFunction function) {
+            Variable own = new Variable(function.name(), NIL, scope);
+            own.value = new Closure(function, own);
+            scope = own;
+        } else {
+            result = BREAK;
+        }
+        depth--;
+        return result;
+    }
+
+    private @Nullable Object run(Lua.Block block, List<String> names, List<Object> values) {
+        branch.spend(1);
+        Variable outer = scope;
+        declare(names, values);
+        Object result = null;
+        for (int at = 0; result == null && at < block.statements().size(); at++) {
+            result = run(block.statements().get(at));
+        }
+        scope = outer;
+        return result;
+    }
+
+    private void declare(List<String> names, List<Object> values) {
+        branch.spend(names.size());
+        for (int at = 0; at < names.size(); at++) {
+            scope = new Variable(names.get(at), at < values.size() ? values.get(at) : NIL, scope);
+        }
+    }
+
+    private @Nullable Object forEach(Lua.ForEach loop) {
+        Table list = table(value(loop.list()));
+        Object result = null;
+        for (int at = 1; result == null && at <= list.length(); at++) {
+            result = run(loop.body(), loop.names(), List.of((double) at, list.get(at)));
+        }
+        return result == BREAK ? null : result;
+    }
+
+    private @Nullable Object forRange(Lua.ForRange loop) {
+        long at = LuaValues.whole(value(loop.first()));
+        long last = LuaValues.whole(value(loop.last()));
+        long step = LuaValues.whole(value(loop.step()));
+        Object result = null;
+        while (result == null && (step > 0 ? at <= last : at >= last)) {
+            result = run(loop.body(), List.of(loop.name()), List.of((double) at));
+            at += step;
+        }
+        return result == BREAK ? null : result;
+    }
+
+    private void assign(Expression target, Expression source) {
+        if (target instanceof Lua.Index index) {
+            Table table = table(value(index.table()));
+            Object key = value(index.key());
+            table.set(key instanceof Double ? LuaValues.whole(key) : 0, value(source));
+            return;
+        }
+        String name = ((Lua.Name) target).name();
+        Variable variable = find(name);
+        if (variable == null) {
+            throw new UnsupportedScript(
+                    "sets the global variable '%s'".formatted(Words.shown(name)));
+        }
+        variable.value = value(source);
+    }
+
+    private @Nullable Variable find(String name) {
+        Variable variable = scope;
+        while (variable != null && !variable.name.equals(name)) {
+            branch.spend(1);
+            variable = variable.outer;
+        }
+        return variable;
+    }
+
+    /** Evaluates a list, whose last element may be a call of {@code unpack}. */
+    private List<Object> values(List<Expression> expressions) {
+        List<Object> values = new ArrayList<>();
+        for (int at = 0; at < expressions.size(); at++) {
+            if (at == expressions.size() - 1
+                    && expressions.get(at) instanceof Lua.Call call
+                    && call.function() instanceof Lua.Name name
+                    && call.arguments().size() == 1
+                    && value(name).equals(UNPACK)) {
+                Table list = table(value(call.arguments().get(0)));
+                branch.spend(list.length());
+                values.addAll(list.elements());
+            } else {
+                values.add(value(expressions.get(at)));
+            }
+        }
+        return values;
+    }
+
+    private Object value(Expression expression) {
+        descend();
+        Object value;
+        if (expression instanceof Lua.Constant constant) {
+            value = constant.value();
+        } else if (expression instanceof Lua.Name name) {
+            value = variable(name.name());
+        } else if (expression instanceof Lua.Index index) {
+            value = element(value(index.table()), value(index.key()));
+        } else if (expression instanceof Lua.Call call) {
+            value = call(value(call.function()), values(call.arguments()));
+        } else if (expression instanceof Lua.Binary binary) {
+            value = binary(binary);
+        } else if (expression instanceof Lua.Unary unary) {
+            value = operators.unary(unary.operator(), value(unary.operand()));
+        } else if (expression instanceof Lua.ReplyTable reply) {
+            value = new Status(reply.isError(), LuaLibrary.line(value(reply.line())));
+        } else {
+            value = new Table(values(((Lua.ListOf) expression).elements()));
+        }
+        depth--;
+        return value;
+    }
+
+    private Object variable(String name) {
+        Variable variable = find(name);
+        if (variable != null) {
+            return variable.value;
+        }
+        return switch (name) {
+            case "KEYS" -> keys;
+            case "ARGV" -> arguments;
+            default -> new Member(name);
+        };
+    }
+
+    private static Object element(Object of, Object key) {
+        if (of instanceof Table table && key instanceof Double) {
+            return table.get(LuaValues.whole(key));
+        }
+        if (of instanceof Status status && key instanceof String field) {
+            return field.equals(status.isError ? "err" : "ok") ? status.line : NIL;
+        }
+        if (of instanceof Member member && key instanceof String field) {
+            return new Member(member.name() + "." + field);
+        }
+        throw new UnsupportedScript("indexes something else than a list or a reply");
+    }
+
+    private Object binary(Lua.Binary binary) {
+        Object left = value(binary.left());
+        return switch (binary.operator()) {
+            case "and" -> operators.isTrue(left) ? value(binary.right()) : left;
+            case "or" -> operators.isTrue(left) ? left : value(binary.right());
+            default -> operators.binary(binary.operator(), left, value(binary.right()));
+        };
+    }
+
+    private Object call(Object function, List<Object> values) {
+        if (function instanceof Member member) {
+            return library.call(member, values);
+        }
+        if (!(function instanceof Closure closure)) {
+            throw new UnsupportedScript("calls something that is not a function");
+        }
+        Variable caller = scope;
+        scope = closure.scope;
+        declare(closure.function.parameters(), values);
+        Object result = resultOf(closure.function.body());
+        scope = caller;
+        return result;
+    }
+
+    private static Table table(Object value) {
+        if (value instanceof Table table) {
+            return table;
+        }
+        throw new UnsupportedScript("uses something as a list that is none");
+    }
+
+    private void descend() {
+        branch.spend(1);
+        if (++depth > MAX_DEPTH) {
+            throw new UnsupportedScript("is nested too deeply");
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.KeyTransaction.Guard;
+import io.raftlock.protocol.KeyTransaction.Step;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * A command or script as one transaction, with the reply of each of its branches. All branches are
+ * followed before anything is sent, so a script is refused if any of them is not understood.
+ */
+final class Plan {
+    /** What GET returns for a name that is in use, but not as a key. */
+    static final String HELD_BY_OTHER = "raft-lock:held-by-another-client";
+
+    private static final int MAX_REPLY_DEPTH = 4;
+    private static final int MAX_REPLY_ELEMENTS = 64;
+
+    private interface Answer extends Function<KeyResult, Reply> {}
+
+    private record Ending(Guard guard, Answer answer) {}
+
+    private final Questions questions = new Questions();
+    private final List<Ending> endings = new ArrayList<>(2);
+    private final KeyTransaction transaction;
+    private boolean readsValues;
+    private int replyElements;
+
+    /**
+     * Follows all branches.
+     *
+     * @param walk follows one, and returns its result as one of the {@link LuaValues}
+     * @throws Refusal if a branch would fail, or is not understood
+     */
+    Plan(Function<Branch, Object> walk) {
+        Map<Change, Set<Guard>> changes = new LinkedHashMap<>();
+        Deque<Guard> open = new ArrayDeque<>(List.of(Guard.ALWAYS));
+        while (!open.isEmpty()) {
+            Branch branch = new Branch(questions, open.pop());
+            questions.spend(1);
+            replyElements = 0;
+            Answer answer = answer(branch, walk.apply(branch), 0);
+            endings.add(new Ending(branch.assumed(), answer));
+            open.addAll(branch.alternatives());
+            for (Change change : branch.changes()) {
+                merge(
+                        changes.computeIfAbsent(change, any -> new LinkedHashSet<>()),
+                        branch.assumed());
+            }
+        }
+        List<Step> steps = new ArrayList<>();
+        changes.forEach((change, all) -> all.forEach(guard -> steps.add(new Step(guard, change))));
+        if (steps.size() > KeyTransaction.MAX_STEPS) {
+            throw new UnsupportedScript("has too many conditions");
+        }
+        transaction = new KeyTransaction(questions.keys(), questions.tests(), steps, readsValues);
+    }
+
+    static Plan ofCommand(List<String> words) {
+        return new Plan(branch -> new KeyCalls(branch, words).run());
+    }
+
+    static Plan ofScript(Lua.Block script, List<String> keys, List<String> arguments) {
+        return new Plan(branch -> new LuaWalk(branch, keys, arguments).resultOf(script));
+    }
+
+    /** Adds a guard. Two that differ in the result of one test become one without that test. */
+    private static void merge(Set<Guard> guards, Guard added) {
+        long tests = added.ifTrue() | added.ifFalse();
+        for (long rest = tests; rest != 0; rest -= Long.highestOneBit(rest)) {
+            long bit = Long.highestOneBit(rest);
+            if (guards.remove(new Guard(added.ifTrue() ^ bit, added.ifFalse() ^ bit))) {
+                merge(guards, new Guard(added.ifTrue() & ~bit, added.ifFalse() & ~bit));
+                return;
+            }
+        }
+        guards.add(added);
+    }
+
+    /** Converts a result as Redis converts that of a script. */
+    private Answer answer(Branch branch, Object value, int depth) {
+        if (value instanceof LuaValues.Stored stored) {
+            int key = stored.key();
+            if (!branch.existed(key)) {
+                return result -> Reply.NIL;
+            }
+            if (!branch.wasKey(key)) {
+                return result -> new Reply.Bulk(HELD_BY_OTHER);
+            }
+            readsValues = true;
+            return result -> new Reply.Bulk(Words.of(result.keys().get(key).value()));
+        }
+        if (value instanceof LuaValues.Ttl ttl) {
+            return result -> new Reply.Int(ttl.of(result.keys().get(ttl.key()).ttlMillis()));
+        }
+        if (value instanceof LuaValues.Token token) {
+            return result -> tokenOf(result.keys().get(token.key()));
+        }
+        if (value instanceof LuaValues.Table table) {
+            replyElements += table.length();
+            if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
+                throw new UnsupportedScript("returns too large a table");
+            }
+            questions.spend(table.length());
+            List<Answer> all = new ArrayList<>();
+            table.elements().forEach(element -> all.add(answer(branch, element, depth + 1)));
+            return result -> new Reply.Array(all.stream().map(each -> each.apply(result)).toList());
+        }
+        Reply constant = constant(value);
+        return result -> constant;
+    }
+
+    private static Reply tokenOf(KeyResult.Key key) {
+        return key.token() == 0 ? Reply.NIL : new Reply.Int(key.token());
+    }
+
+    private static Reply constant(Object value) {
+        if (value instanceof Double number) {
+            return new Reply.Int(
+                    LuaValues.whole(number < 0 ? Math.ceil(number) : Math.floor(number)));
+        } else if (value instanceof String text) {
+            return new Reply.Bulk(text);
+        } else if (value instanceof LuaValues.Status status) {
+            return status.isError ? new Reply.Failure(status.line) : new Reply.Status(status.line);
+        } else if (value.equals(true)) {
+            return new Reply.Int(1);
+        } else if (value.equals(false) || value == LuaValues.NIL) {
+            return Reply.NIL;
+        }
+        throw new UnsupportedScript("returns a function or a part of a value");
+    }
+
+    KeyTransaction transaction() {
+        return transaction;
+    }
+
+    /** Returns the reply of the branch that the cluster has taken. */
+    Reply reply(KeyResult result) {
+        for (Ending ending : endings) {
+            if (ending.guard().admits(result.trueTests())) {
+                return ending.answer().apply(result);
+            }
+        }
+        throw new IllegalStateException("invariant broken: the branches cover all results");
+    }
+}

@@ -1,0 +1,118 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Check;
+import io.raftlock.protocol.KeyTransaction.Guard;
+import io.raftlock.protocol.KeyTransaction.Test;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The keys and tests of all branches of one command or script, and the work left to find them. */
+final class Questions {
+    static final int MAX_STEPS = 100_000;
+
+    private final List<String> words = new ArrayList<>(1);
+    private final List<LockName> keys = new ArrayList<>(1);
+    private final List<Test> tests = new ArrayList<>(2);
+    private int stepsLeft = MAX_STEPS;
+
+    List<LockName> keys() {
+        return keys;
+    }
+
+    List<Test> tests() {
+        return tests;
+    }
+
+    void spend(int steps) {
+        stepsLeft -= steps;
+        if (stepsLeft < 0) {
+            throw new UnsupportedScript("has too many loops or branches");
+        }
+    }
+
+    /** Returns the index of a key. */
+    int key(String word) {
+        int known = words.indexOf(word);
+        if (known >= 0) {
+            return known;
+        }
+        if (keys.size() == KeyTransaction.MAX_KEYS) {
+            throw new Refusal(
+                    "ERR a command or script may use at most %d keys: send several"
+                            .formatted(KeyTransaction.MAX_KEYS));
+        }
+        keys.add(Words.name(word));
+        words.add(word);
+        return keys.size() - 1;
+    }
+
+    /** Returns the bit that stands for a test in guards. */
+    long bitOf(Test test) {
+        if (!tests.contains(test)) {
+            if (tests.size() == KeyTransaction.MAX_TESTS) {
+                throw new UnsupportedScript("has too many conditions");
+            }
+            tests.add(test);
+        }
+        return 1L << tests.indexOf(test);
+    }
+
+    /** Returns the result that a test must have under these assumptions, or null if it is open. */
+    @Nullable Boolean follows(Test test, Guard assumed) {
+        for (int at = 0; at < tests.size(); at++) {
+            Test other = tests.get(at);
+            if (other.key() != test.key()) {
+                continue;
+            }
+            if (has(assumed.ifTrue(), at) && (implies(other, test) || excludes(other, test))) {
+                return implies(other, test);
+            }
+            if (has(assumed.ifFalse(), at) && implies(test, other)) {
+                return false;
+            }
+        }
+        return null;
+    }
+
+    /** Whether these assumptions say that a name is free, or which value it has. */
+    boolean showsHolder(int key, Guard assumed) {
+        for (int at = 0; at < tests.size(); at++) {
+            Test test = tests.get(at);
+            boolean isShown =
+                    test.check() == Check.EXISTS
+                            ? has(assumed.ifFalse(), at)
+                            : has(assumed.ifTrue(), at) && isOfValue(test);
+            if (test.key() == key && isShown) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean has(long bits, int test) {
+        return (bits >>> test & 1) != 0;
+    }
+
+    private static boolean isOfValue(Test test) {
+        return test.check() == Check.VALUE_IS || test.check() == Check.VALUE_STARTS_WITH;
+    }
+
+    private static boolean implies(Test given, Test test) {
+        return switch (test.check()) {
+            case EXISTS -> true;
+            case IS_KEY -> given.check() != Check.EXISTS;
+            case VALUE_IS -> given.equals(test);
+            case VALUE_STARTS_WITH -> isOfValue(given) && given.value().startsWith(test.value());
+            case TTL_BELOW -> given.check() == Check.TTL_BELOW && given.millis() <= test.millis();
+        };
+    }
+
+    private static boolean excludes(Test given, Test test) {
+        return given.check() == Check.VALUE_IS && isOfValue(test) && !implies(given, test);
+    }
+}

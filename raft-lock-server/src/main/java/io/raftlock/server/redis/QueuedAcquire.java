@@ -1,0 +1,145 @@
+package io.raftlock.server.redis;
+
+import static io.raftlock.protocol.KeyTransaction.NO_VALUE;
+
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Action;
+import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.KeyTransaction.Check;
+import io.raftlock.protocol.KeyTransaction.Guard;
+import io.raftlock.protocol.KeyTransaction.Step;
+import io.raftlock.protocol.KeyTransaction.Test;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One {@code RAFTLOCK.ACQUIRE key value ttl wait}. It tries first, which also has the expiry
+ * checked. Then it waits in the session of this node, and turns the hold that it gets into a key.
+ */
+final class QueuedAcquire {
+    private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
+    private static final Guard IF_FREE = new Guard(0, 1);
+
+    private final Upstreams upstreams;
+    private final LockName name;
+    private final Bytes value;
+    private final long ttlMillis;
+    private final long waitMillis;
+
+    /** Completes with whether the lock was granted. */
+    private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
+
+    /** The acquire in the queue; null until it is sent. */
+    private Request.@Nullable Acquire sent;
+
+    /**
+     * @throws Refusal if an argument is invalid
+     */
+    QueuedAcquire(Upstreams upstreams, List<String> words) {
+        Words.requireCount(words, 5, 5);
+        this.upstreams = upstreams;
+        name = Words.name(words.get(1));
+        value = Words.value(words.get(2));
+        ttlMillis = Words.integer(words.get(3));
+        waitMillis = Words.integer(words.get(4));
+        if (ttlMillis <= 0 || waitMillis < 0 || waitMillis > MAX_WAIT_MILLIS) {
+            throw new Refusal(
+                    "ERR RAFTLOCK.ACQUIRE takes a key, a value, an expiry from 1 ms on, and a wait from 0 to %d ms"
+                            .formatted(MAX_WAIT_MILLIS));
+        }
+    }
+
+    /** Leaves the queue, as the caller has gone. */
+    void abandon() {
+        waited.complete(false);
+    }
+
+    /**
+     * Returns the token and the time left, or nil.
+     *
+     * @param accepted run when the leader has accepted the caller
+     */
+    CompletableFuture<Reply> run(RedisCaller caller, Runnable accepted) {
+        Upstream upstream = upstreams.of(caller);
+        Future<?> limit = upstreams.schedule(this::abandon, waitMillis);
+        List<Test> isInUse = List.of(new Test(0, Check.EXISTS, NO_VALUE, 0));
+        return makeKey(upstream, isInUse, IF_FREE, Action.TAKE)
+                .thenCompose(
+                        reply -> {
+                            accepted.run();
+                            return reply.equals(Reply.NIL) && waitMillis > 0 && !waited.isDone()
+                                    ? queue(upstream)
+                                    : CompletableFuture.completedFuture(reply);
+                        })
+                .whenComplete((reply, failure) -> limit.cancel(false));
+    }
+
+    private CompletableFuture<Reply> queue(Upstream upstream) {
+        return upstream.ask(
+                        Upstream.Kind.OF_SESSION,
+                        (session, given, upTo) -> acquire(upstream, session, given, upTo))
+                .thenCompose(
+                        answer ->
+                                answer instanceof Response.Granted
+                                        ? CompletableFuture.completedFuture(true)
+                                        : waited)
+                .thenCompose(
+                        isGranted ->
+                                isGranted
+                                        ? makeKey(upstream, List.of(), Guard.ALWAYS, Action.ADOPT)
+                                        : CompletableFuture.completedFuture(Reply.NIL))
+                .whenComplete(
+                        (reply, failure) -> {
+                            abandon();
+                            if (sent != null && (failure != null || reply.equals(Reply.NIL))) {
+                                upstream.cancel(sent.session(), sent.number());
+                            }
+                        });
+    }
+
+    private Request.Numbered acquire(Upstream upstream, SessionId session, long given, long upTo) {
+        upstream.watch(given, waited);
+        // Each wait is an owner of its own.
+        sent =
+                new Request.Acquire(
+                        session,
+                        given,
+                        upTo,
+                        true,
+                        new LockRequest(name, given, 0, "RAFTLOCK.ACQUIRE"));
+        return sent;
+    }
+
+    private CompletableFuture<Reply> makeKey(
+            Upstream upstream, List<Test> tests, Guard guard, Action action) {
+        Step step = new Step(guard, new Change(0, action, value, ttlMillis));
+        long sentNanos = System.nanoTime();
+        return upstream.transact(new KeyTransaction(List.of(name), tests, List.of(step), false))
+                .thenApply(
+                        result ->
+                                guard.admits(result.trueTests())
+                                        ? granted(result, sentNanos)
+                                        : Reply.NIL);
+    }
+
+    /** The time may have begun to run when the request was first sent. */
+    private Reply granted(KeyResult result, long sentNanos) {
+        long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos) + 1;
+        return new Reply.Array(
+                List.of(
+                        new Reply.Int(result.keys().get(0).token()),
+                        new Reply.Int(Math.max(0, ttlMillis - spentMillis))));
+    }
+}

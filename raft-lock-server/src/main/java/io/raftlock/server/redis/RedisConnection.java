@@ -1,0 +1,257 @@
+package io.raftlock.server.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CorruptedFrameException;
+import io.raftlock.protocol.LockName;
+import io.raftlock.server.wire.ConnectionLog;
+import io.raftlock.server.wire.LingeringClose;
+import io.raftlock.server.wire.Sockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Runs the commands of one connection, and replies in their order. They begin in that order too,
+ * and overlap only while they use different keys.
+ */
+final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Command> {
+    static final ConnectionLog CLOSED = new ConnectionLog("Redis port");
+
+    private static final int MAX_RUNNING = 128;
+
+    /** Refused commands in a row, beyond which no more are read until they are answered. */
+    private static final int MAX_REFUSED = 4_096;
+
+    private static final Reply TOO_LARGE =
+            new Reply.Failure(
+                    "ERR a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
+                            .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS));
+    private static final Reply TOO_MANY =
+            new Reply.Failure(
+                    "ERR too many commands wait for their replies, so this one was not run: keep pipelines below %d commands"
+                            .formatted(Backlog.MAX_COMMANDS_PER_CONNECTION));
+
+    /** A command, or a row of commands that have no room in the backlog. */
+    private static final class Slot {
+        final RespDecoder.@Nullable Command command;
+        final int size;
+        int count = 1;
+        @Nullable Task task;
+        @Nullable Reply reply;
+
+        /** Whether the connection ends here, after the reply if there is one. */
+        boolean isLast;
+
+        Slot(RespDecoder.@Nullable Command command, int size) {
+            this.command = command;
+            this.size = size;
+        }
+    }
+
+    private final Channel channel;
+    private final Commands commands;
+    private final Backlog.Share backlog;
+    private final RedisMetrics metrics;
+    private final ArrayDeque<Slot> unanswered = new ArrayDeque<>();
+    private final Queue<Slot> unbegun = new ArrayDeque<>();
+    private final Set<LockName> keysInUse = new HashSet<>();
+    private boolean isOneAlone;
+    private boolean isEnding;
+    private boolean isAdvancing;
+    private boolean mustAdvance;
+
+    RedisConnection(
+            Channel channel, Commands commands, Backlog.Share backlog, RedisMetrics metrics) {
+        this.channel = channel;
+        this.commands = commands;
+        this.backlog = backlog;
+        this.metrics = metrics;
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> closed());
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, RespDecoder.Command command) {
+        if (isEnding) {
+            return;
+        }
+        int size = backlog.add(command);
+        Slot last = unanswered.peekLast();
+        if (size == 0 && last != null && last.command == null) {
+            last.count++;
+            if (last.count > MAX_REFUSED) {
+                channel.config().setAutoRead(false);
+            }
+            return;
+        }
+        Slot slot = new Slot(size == 0 ? null : command, size);
+        unanswered.add(slot);
+        if (size == 0) {
+            slot.reply = TOO_MANY;
+        } else {
+            unbegun.add(slot);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        advance();
+    }
+
+    /** Replies with an error after all earlier replies, and closes the connection. */
+    void endWith(String error) {
+        if (!isEnding) {
+            isEnding = true;
+            Slot slot = new Slot(null, 0);
+            slot.reply = new Reply.Failure(error);
+            slot.isLast = true;
+            unanswered.add(slot);
+            advance();
+        }
+    }
+
+    /** A command may be answered while another one begins, which this turns into a loop. */
+    private void advance() {
+        mustAdvance = true;
+        if (isAdvancing) {
+            return;
+        }
+        isAdvancing = true;
+        try {
+            while (mustAdvance) {
+                mustAdvance = false;
+                beginDue();
+                writeReplies();
+            }
+        } finally {
+            isAdvancing = false;
+        }
+    }
+
+    private void beginDue() {
+        for (Slot next = unbegun.peek(); next != null && !isOneAlone; next = unbegun.peek()) {
+            if (unanswered.size() - unbegun.size() >= MAX_RUNNING && next != unanswered.peek()) {
+                return;
+            }
+            Task task = next.task == null ? understand(next) : next.task;
+            next.task = task;
+            if (task.runsAlone()
+                    ? next != unanswered.peek()
+                    : !Collections.disjoint(keysInUse, task.keys())) {
+                return;
+            }
+            unbegun.remove();
+            begin(next, task);
+        }
+    }
+
+    private Task understand(Slot slot) {
+        if (slot.command == null || slot.command.words().isEmpty()) {
+            return Task.done(TOO_LARGE);
+        }
+        try {
+            return commands.understand(slot.command.words());
+        } catch (RuntimeException failure) {
+            return new Task(List.of(), false, () -> CompletableFuture.failedFuture(failure));
+        }
+    }
+
+    private void begin(Slot slot, Task task) {
+        isOneAlone = task.runsAlone();
+        keysInUse.addAll(task.keys());
+        CompletableFuture<Reply> unused =
+                CompletableFuture.completedFuture(task)
+                        .thenCompose(started -> started.work().get())
+                        .whenComplete((reply, failure) -> ended(slot, task, reply, failure));
+    }
+
+    private void ended(Slot slot, Task task, @Nullable Reply reply, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        isOneAlone &= !task.runsAlone();
+        task.keys().forEach(keysInUse::remove);
+        slot.reply = cause instanceof Refusal refusal ? refusal.reply() : reply;
+        if (slot.reply == null) {
+            metrics.unknown.incrementAndGet();
+            CLOSED.note(
+                    channel,
+                    cause instanceof UnknownOutcome
+                            ? String.valueOf(cause.getMessage())
+                            : "a command failed with " + cause);
+        }
+        if (slot.reply == null || commands.hasQuit()) {
+            slot.isLast = true;
+            isEnding = true;
+            unbegun.clear();
+        }
+        advance();
+    }
+
+    private void writeReplies() {
+        Slot next = unanswered.peek();
+        if (next == null || (next.reply == null && !next.isLast)) {
+            return;
+        }
+        ByteBuf out = channel.alloc().ioBuffer();
+        boolean isLast = false;
+        while (!isLast && next != null && (next.reply != null || next.isLast)) {
+            unanswered.remove();
+            backlog.remove(next.size);
+            isLast = next.isLast;
+            write(next, out);
+            next = unanswered.peek();
+        }
+        ChannelFuture written = channel.writeAndFlush(out);
+        if (isLast) {
+            closed();
+            ChannelFuture unused = written.addListener(done -> LingeringClose.begin(channel));
+        } else {
+            if (!channel.config().isAutoRead() && channel.isWritable() && unanswered.isEmpty()) {
+                channel.config().setAutoRead(true);
+            }
+            mustAdvance = true;
+        }
+    }
+
+    private void write(Slot slot, ByteBuf out) {
+        if (slot.reply != null) {
+            (slot.reply instanceof Reply.Failure ? metrics.refused : metrics.done)
+                    .addAndGet(slot.count);
+            for (int i = 0; i < slot.count; i++) {
+                slot.reply.write(out, commands.version());
+            }
+        }
+    }
+
+    /** Commands that have not begun never do. */
+    private void closed() {
+        isEnding = true;
+        unbegun.clear();
+        unanswered.forEach(slot -> backlog.remove(slot.size));
+        unanswered.clear();
+        commands.closed();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof CorruptedFrameException) {
+            CLOSED.note(channel, String.valueOf(cause.getMessage()));
+            endWith("ERR Protocol error: " + cause.getMessage());
+        } else if (cause instanceof IOException) {
+            Sockets.close(channel);
+        } else {
+            CLOSED.close(channel, cause.toString());
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.raftlock.server.redis;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.tls.NodeTls;
+import io.raftlock.server.tls.PlainPort;
+import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.ConnectionLimit;
+import io.raftlock.server.wire.Initializer;
+import io.raftlock.server.wire.Sockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+
+/** The port for Redis clients. One thread owns all that is behind it. */
+public final class RedisListener implements AutoCloseable {
+    private static final int MAX_CONNECTIONS = 4_096;
+    private static final int BACKLOG = 1_024;
+    private static final long SESSION_TTL_MILLIS = 10_000;
+    private static final long STOP_MILLIS = 1_000;
+
+    /** As Redis words it: libraries recognise this error. */
+    private static final String FULL = "-ERR max number of clients reached\r\n";
+
+    private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
+    private final Backlog backlog = new Backlog();
+    private final @Nullable TlsPort tls;
+    private final ConnectionLimit limit;
+    private final Connector connector;
+    private final Commands.Shared shared;
+    private long lastId;
+
+    /**
+     * Makes the listener.
+     *
+     * @param tls null for a node without it
+     */
+    public RedisListener(ServerConfig config, GatewayNode node, @Nullable NodeTls tls) {
+        this.tls = tls == null ? null : tls.redisPort();
+        int connections = config.limits().connections();
+        limit = new ConnectionLimit(Math.min(MAX_CONNECTIONS, connections), RedisConnection.CLOSED);
+        EventLoop loop = loops.next();
+        connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
+        long ttlMillis =
+                Math.max(
+                        config.session().min().toMillis(),
+                        Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
+        // The links of all members together leave the leader room for other clients.
+        int links = Math.max(1, connections / (ProtocolLimits.MAX_MEMBERS + 1));
+        shared =
+                new Commands.Shared(
+                        new Upstreams(
+                                loop, new LeaderSession.Route(node, connector, ttlMillis), links),
+                        new Scripts(),
+                        new RedisMetrics(limit::count));
+    }
+
+    public MeterBinder metrics() {
+        return shared.metrics();
+    }
+
+    /**
+     * Binds the port and serves it.
+     *
+     * @throws IOException if the address cannot be bound, for example because it is in use
+     */
+    public void open(InetSocketAddress address) throws IOException {
+        connector.open();
+        ChannelFuture bound =
+                Sockets.server()
+                        .group(loops)
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .childHandler(new Initializer(this::accept))
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(bound.cause().getMessage(), bound.cause());
+        }
+    }
+
+    private void accept(Channel channel) {
+        if (!limit.admit(channel, System.nanoTime())) {
+            if (tls == null) {
+                ChannelFuture unused =
+                        channel.writeAndFlush(
+                                Unpooled.copiedBuffer(FULL, StandardCharsets.US_ASCII));
+            }
+            RedisConnection.CLOSED.close(channel, "all connections are in use");
+            return;
+        }
+        String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
+        Commands commands = new Commands(shared, ++lastId, host, () -> limit.trust(channel));
+        RedisConnection connection =
+                new RedisConnection(channel, commands, backlog.new Share(), shared.metrics());
+        channel.pipeline()
+                .addLast(
+                        tls == null
+                                ? new PlainPort("Redis port")
+                                : tls.entrance(
+                                        plain ->
+                                                connection.endWith(
+                                                        "ERR this port requires TLS: connect with rediss://")),
+                        new RespDecoder(),
+                        new Backpressure(RedisConnection.CLOSED),
+                        connection);
+    }
+
+    /** Closes the port and all connections, and ends their waits. Keys stay. */
+    @Override
+    public void close() {
+        if (!loops.isShuttingDown()) {
+            loops.submit(shared.upstreams()::close).awaitUninterruptibly(STOP_MILLIS);
+        }
+        Sockets.stop(loops).awaitUninterruptibly(STOP_MILLIS);
+    }
+}

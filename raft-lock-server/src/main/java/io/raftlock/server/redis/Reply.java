@@ -1,0 +1,85 @@
+package io.raftlock.server.redis;
+
+import io.netty.buffer.ByteBuf;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** A reply in RESP. */
+sealed interface Reply {
+    Reply OK = new Status("OK");
+    Reply NIL = new Nil();
+
+    /** Appends the reply in version 2 or 3 of the protocol. */
+    void write(ByteBuf out, int version);
+
+    record Status(String line) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, '+', oneLine(line));
+        }
+    }
+
+    record Failure(String line) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, '-', oneLine(line));
+        }
+    }
+
+    record Int(long value) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, ':', Long.toString(value));
+        }
+    }
+
+    record Bulk(String value) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, '$', value.length() + "\r\n" + value);
+        }
+    }
+
+    record Nil() implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            if (version == 2) {
+                writeLine(out, '$', "-1");
+            } else {
+                writeLine(out, '_', "");
+            }
+        }
+    }
+
+    record Array(List<Reply> elements) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, '*', Integer.toString(elements.size()));
+            elements.forEach(element -> element.write(out, version));
+        }
+    }
+
+    /** A map, as its keys and values in turn. */
+    record Pairs(List<Reply> elements) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            if (version == 2) {
+                new Array(elements).write(out, version);
+            } else {
+                writeLine(out, '%', Integer.toString(elements.size() / 2));
+                elements.forEach(element -> element.write(out, version));
+            }
+        }
+    }
+
+    private static String oneLine(String text) {
+        return text.replace('\r', ' ').replace('\n', ' ');
+    }
+
+    private static void writeLine(ByteBuf out, char type, String text) {
+        out.writeByte(type);
+        out.writeCharSequence(text, StandardCharsets.ISO_8859_1);
+        out.writeByte('\r').writeByte('\n');
+    }
+}

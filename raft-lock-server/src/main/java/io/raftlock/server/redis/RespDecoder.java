@@ -1,0 +1,144 @@
+package io.raftlock.server.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads commands: arrays of bulk strings, or lines of words as people and health checks type them.
+ * It never holds more than one command of the allowed size. A larger one is skipped as it arrives,
+ * so that its sender gets an error and keeps its connection.
+ */
+final class RespDecoder extends ByteToMessageDecoder {
+    static final int MAX_COMMAND_BYTES = 16 * 1024;
+    static final int MAX_WORDS = 128;
+
+    private static final int MAX_LINE_BYTES = 1_024;
+    private static final int MAX_DIGITS = 10;
+    private static final int NO_LENGTH = -1;
+
+    /**
+     * A command as it has arrived.
+     *
+     * @param words empty if it was too large
+     * @param bytes of all its words
+     */
+    record Command(List<String> words, int bytes) {}
+
+    private List<String> words = new ArrayList<>();
+    private long wordsLeft;
+
+    /** Of the word that is being read, without its line end. */
+    private long wordBytes = NO_LENGTH;
+
+    private long commandBytes;
+    private boolean isSkipping;
+    private boolean isBroken;
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (isBroken) {
+            in.skipBytes(in.readableBytes());
+        } else if (wordsLeft == 0) {
+            begin(readLine(in), out);
+        } else if (wordBytes == NO_LENGTH) {
+            beginWord(readLine(in));
+        } else {
+            readWord(in, out);
+        }
+    }
+
+    private void begin(@Nullable String line, List<Object> out) {
+        if (line == null || line.isBlank()) {
+            return;
+        }
+        if (line.charAt(0) == '*') {
+            wordsLeft = length(line);
+            commandBytes = 0;
+            isSkipping = wordsLeft > MAX_WORDS;
+            words = new ArrayList<>();
+            return;
+        }
+        List<String> typed = List.of(line.strip().split("[ \t]+", -1));
+        // A web page can make a browser post commands to any port.
+        if (line.contains(" HTTP/1.")) {
+            throw broken("this is the Redis port, and the request is HTTP");
+        }
+        if (line.indexOf('"') >= 0 || line.indexOf('\'') >= 0) {
+            throw broken("an inline command must have no quotes");
+        }
+        out.add(new Command(typed.size() > MAX_WORDS ? List.of() : typed, line.length()));
+    }
+
+    private void beginWord(@Nullable String line) {
+        if (line == null) {
+            return;
+        }
+        if (!line.startsWith("$")) {
+            throw broken("expected a bulk string");
+        }
+        wordBytes = length(line);
+        commandBytes += wordBytes;
+        isSkipping |= commandBytes > MAX_COMMAND_BYTES;
+    }
+
+    private void readWord(ByteBuf in, List<Object> out) {
+        if (isSkipping) {
+            int skipped = (int) Math.min(wordBytes, in.readableBytes());
+            in.skipBytes(skipped);
+            wordBytes -= skipped;
+        }
+        if (in.readableBytes() < wordBytes + 2) {
+            return;
+        }
+        if (!isSkipping) {
+            words.add(in.readCharSequence((int) wordBytes, StandardCharsets.ISO_8859_1).toString());
+        }
+        if (in.readByte() != '\r' || in.readByte() != '\n') {
+            throw broken("a bulk string is longer than it says");
+        }
+        wordBytes = NO_LENGTH;
+        if (--wordsLeft == 0) {
+            out.add(
+                    isSkipping
+                            ? new Command(List.of(), 0)
+                            : new Command(words, (int) commandBytes));
+        }
+    }
+
+    /** Returns the next line without its end, or null if it is incomplete. */
+    private @Nullable String readLine(ByteBuf in) {
+        int length = in.bytesBefore(Math.min(in.readableBytes(), MAX_LINE_BYTES), (byte) '\n');
+        if (length < 0) {
+            if (in.readableBytes() >= MAX_LINE_BYTES) {
+                throw broken("a line has more than %d bytes".formatted(MAX_LINE_BYTES));
+            }
+            return null;
+        }
+        String line = in.readCharSequence(length, StandardCharsets.ISO_8859_1).toString();
+        in.skipBytes(1);
+        return line.endsWith("\r") ? line.substring(0, length - 1) : line;
+    }
+
+    private long length(String line) {
+        int digits = line.length() - 1;
+        if (digits < 1
+                || digits > MAX_DIGITS
+                || !line.chars().skip(1).allMatch(digit -> digit >= '0' && digit <= '9')) {
+            throw broken("a length is not a number");
+        }
+        return Long.parseLong(line, 1, line.length(), 10);
+    }
+
+    private CorruptedFrameException broken(String why) {
+        isBroken = true;
+        return new CorruptedFrameException(why);
+    }
+}

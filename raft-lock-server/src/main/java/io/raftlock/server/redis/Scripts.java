@@ -1,0 +1,96 @@
+package io.raftlock.server.redis;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The parsed scripts of this node by their SHA-1. Those of EVAL have a table of their own, so that
+ * a client that builds a script for each call does not evict what others have loaded.
+ */
+final class Scripts {
+    static final int MAX_PER_TABLE = 256;
+
+    private final Map<String, Lua.Block> loaded = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Lua.Block> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Plans an EVAL or an EVALSHA. */
+    Plan plan(List<String> words, boolean isByHash) {
+        Words.requireCount(words, 3, Integer.MAX_VALUE);
+        long keyCount = Words.integer(words.get(2));
+        if (keyCount < 0) {
+            throw new Refusal("ERR Number of keys can't be negative");
+        }
+        if (keyCount > words.size() - 3) {
+            throw new Refusal("ERR Number of keys can't be greater than number of args");
+        }
+        String script = words.get(1);
+        int firstArgument = 3 + (int) keyCount;
+        return Plan.ofScript(
+                isByHash ? find(script) : add(evaluated, hash(script), script),
+                words.subList(3, firstArgument),
+                words.subList(firstArgument, words.size()));
+    }
+
+    /** Answers SCRIPT. */
+    Reply manage(List<String> words) {
+        Words.requireCount(words, 2, Integer.MAX_VALUE);
+        switch (Words.upper(words.get(1))) {
+            case "LOAD" -> {
+                Words.requireCount(words, 3, 3);
+                String hash = hash(words.get(2));
+                add(loaded, hash, words.get(2));
+                return new Reply.Bulk(hash);
+            }
+            case "EXISTS" -> {
+                Words.requireCount(words, 3, Integer.MAX_VALUE);
+                return new Reply.Array(
+                        words.stream()
+                                .skip(2)
+                                .<Reply>map(hash -> new Reply.Int(lookUp(hash) == null ? 0 : 1))
+                                .toList());
+            }
+            default ->
+                    throw new Refusal(
+                            "ERR SCRIPT has only LOAD and EXISTS here: scripts are shared with other clients, and are evicted as needed");
+        }
+    }
+
+    private Lua.Block find(String hash) {
+        Lua.Block script = lookUp(hash);
+        if (script == null) {
+            throw new Refusal("NOSCRIPT No matching script. Please use EVAL.");
+        }
+        return script;
+    }
+
+    private Lua.@Nullable Block lookUp(String hash) {
+        String lowerCase = hash.toLowerCase(Locale.ROOT);
+        Lua.Block script = loaded.get(lowerCase);
+        return script == null ? evaluated.get(lowerCase) : script;
+    }
+
+    private static Lua.Block add(Map<String, Lua.Block> table, String hash, String source) {
+        Lua.Block script = table.computeIfAbsent(hash, unknown -> LuaParser.parse(source));
+        if (table.size() > MAX_PER_TABLE) {
+            table.remove(table.keySet().iterator().next());
+        }
+        return script;
+    }
+
+    private static String hash(String script) {
+        try {
+            byte[] bytes = script.getBytes(StandardCharsets.ISO_8859_1);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java platform has SHA-1", impossible);
+        }
+    }
+}

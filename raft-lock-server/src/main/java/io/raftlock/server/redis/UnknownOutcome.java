@@ -1,0 +1,10 @@
+package io.raftlock.server.redis;
+
+/** A command may or may not have taken effect. RESP has no reply for that. */
+final class UnknownOutcome extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UnknownOutcome() {
+        super("the leader has not said whether a command took effect", null, false, false);
+    }
+}

@@ -1,0 +1,329 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends the requests of one caller to the leader, and repeats each under its number until it is
+ * answered, so that it takes effect once. Futures fail with a {@link Refusal} or an {@link
+ * UnknownOutcome}.
+ */
+final class Upstream implements LeaderSession.Owner {
+    static final String NO_LEADER = "this node reaches no leader: try again, or at another node";
+
+    /** For how long a request is held. Less than the 5 s after which common clients give up. */
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final int MAX_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int KEEP_ALIVES_PER_TTL = 10;
+
+    /** Makes a request once it has its number. */
+    interface Numbering {
+        Request.Numbered request(SessionId session, long number, long answeredUpTo);
+    }
+
+    /** What a request needs if the session ends, or no answer comes. */
+    enum Kind {
+        /** It changes nothing, so it can always be refused. */
+        READ,
+        /** It moves to the next session, unless it may have taken effect. */
+        WRITE,
+        /** Its effect ends with the session. */
+        OF_SESSION
+    }
+
+    private static final class Call {
+        final Kind kind;
+
+        /** Null if it only waits for the session. */
+        final @Nullable Numbering numbering;
+
+        final long beganNanos = System.nanoTime();
+        final CompletableFuture<Response> result = new CompletableFuture<>();
+        long number;
+        long dueNanos = beganNanos;
+        boolean isOut;
+        boolean mayBeDone;
+        String problem = "";
+
+        Call(Kind kind, @Nullable Numbering numbering) {
+            this.kind = kind;
+            this.numbering = numbering;
+        }
+    }
+
+    private final LeaderSession session;
+    private final long keepAliveNanos;
+    private final Set<Call> calls = new LinkedHashSet<>();
+    private final TreeSet<Long> unanswered = new TreeSet<>();
+
+    /** By the number of their acquires. Completed with whether the lock was granted. */
+    private final Map<Long, CompletableFuture<Boolean>> waits = new LinkedHashMap<>();
+
+    private long lastNumber;
+    private long usedNanos = System.nanoTime();
+    private long keptAliveNanos = usedNanos;
+    private long connectNanos = usedNanos;
+    private long unattachedSinceNanos = usedNanos;
+
+    Upstream(LeaderSession.Route route, RedisCaller caller) {
+        session = new LeaderSession(route, caller, this);
+        keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
+    }
+
+    /** Completes when the leader has accepted the caller's credentials. */
+    CompletableFuture<Response> authenticate() {
+        return start(new Call(Kind.READ, null));
+    }
+
+    CompletableFuture<KeyResult> transact(KeyTransaction transaction) {
+        return ask(
+                        transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
+                        (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction))
+                .thenApply(answer -> ((Response.Transacted) answer).result());
+    }
+
+    CompletableFuture<Response> ask(Kind kind, Numbering numbering) {
+        return start(new Call(kind, numbering));
+    }
+
+    private CompletableFuture<Response> start(Call call) {
+        usedNanos = call.beganNanos;
+        calls.add(call);
+        if (session.attachedId() == null) {
+            connect(call.beganNanos);
+        } else {
+            send(call);
+        }
+        return call.result;
+    }
+
+    /** Completes the future when that acquire no longer waits. */
+    void watch(long number, CompletableFuture<Boolean> isGranted) {
+        if (!isGranted.isDone() && waits.putIfAbsent(number, isGranted) == null) {
+            CompletableFuture<Boolean> unused =
+                    isGranted.whenComplete((granted, failure) -> waits.remove(number));
+        }
+    }
+
+    /** Ends a wait or its hold. If the leader does not confirm that, the whole session ends. */
+    void cancel(SessionId of, long acquire) {
+        if (session.is(of)) {
+            CompletableFuture<Response> unused =
+                    ask(
+                                    Kind.OF_SESSION,
+                                    (id, number, upTo) ->
+                                            new Request.CancelAcquire(id, number, upTo, acquire))
+                            .whenComplete(
+                                    (answer, failure) -> {
+                                        if (failure != null && session.is(of)) {
+                                            session.abandon();
+                                        }
+                                    });
+        }
+    }
+
+    /** Ends all waits and holds of the session. Keys stay. */
+    void abandon() {
+        session.abandon();
+    }
+
+    /** Whether it has nothing to do. */
+    boolean isIdle() {
+        return calls.isEmpty() && waits.isEmpty();
+    }
+
+    /** Does what is due, and returns whether it is still needed. */
+    boolean tick(long nowNanos) {
+        if (!isIdle()) {
+            usedNanos = nowNanos;
+        } else if (!session.isOpen() || nowNanos - usedNanos > IDLE_NANOS) {
+            session.abandon();
+            return false;
+        }
+        connect(nowNanos);
+        if (nowNanos - keptAliveNanos > keepAliveNanos) {
+            keepAlive();
+        }
+        for (Call call : List.copyOf(calls)) {
+            if (nowNanos - call.beganNanos > PATIENCE_NANOS) {
+                String why = call.problem.isEmpty() ? session.problem() : call.problem;
+                giveUp(call, new Refusal("TRYAGAIN " + why));
+            } else if (nowNanos - call.dueNanos >= 0) {
+                send(call);
+            }
+        }
+        return true;
+    }
+
+    private void connect(long nowNanos) {
+        if (session.attachedId() != null) {
+            unattachedSinceNanos = nowNanos;
+            session.connect();
+        } else if (nowNanos - connectNanos >= 0) {
+            connectNanos = nowNanos + pauseAfter(nowNanos - unattachedSinceNanos);
+            session.connect();
+        }
+    }
+
+    /** Returns a pause that grows with the time that has been spent in vain. */
+    private static long pauseAfter(long nanos) {
+        return Math.max(FIRST_PAUSE_NANOS, Math.min(LONGEST_PAUSE_NANOS, nanos / 4));
+    }
+
+    private void keepAlive() {
+        keptAliveNanos = System.nanoTime();
+        // An acquire that the leader has not seen yet would count as gone.
+        session.keepAlive(
+                waits.keySet().stream()
+                        .filter(number -> !unanswered.contains(number))
+                        // The oldest, which are granted first. A push tells of all others.
+                        .limit(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)
+                        .toList());
+    }
+
+    private void send(Call call) {
+        SessionId id = session.attachedId();
+        if (id == null || call.isOut || call.result.isDone()) {
+            return;
+        }
+        if (call.numbering == null) {
+            forget(call);
+            call.result.complete(new Response.Attached(id));
+            return;
+        }
+        if (call.number == 0) {
+            if (lastNumber - answeredUpTo() >= MAX_NUMBERS) {
+                call.problem = "too many commands of this host wait for the leader";
+                return;
+            }
+            call.number = ++lastNumber;
+            unanswered.add(call.number);
+        }
+        call.isOut = true;
+        CompletableFuture<Void> unused =
+                session.ask(call.numbering.request(id, call.number, answeredUpTo()))
+                        .thenAccept(answer -> answered(call, answer));
+    }
+
+    private long answeredUpTo() {
+        return unanswered.isEmpty() ? lastNumber : unanswered.first() - 1;
+    }
+
+    private void answered(Call call, Response answer) {
+        call.isOut = false;
+        if (call.result.isDone()) {
+            return;
+        }
+        if (answer instanceof Response.Refused refused) {
+            refused(call, refused);
+        } else if (answer instanceof Response.NotLeader || answer instanceof Response.Unknown) {
+            call.mayBeDone |= answer instanceof Response.Unknown;
+            retry(call, NO_LEADER);
+        } else {
+            forget(call);
+            call.result.complete(answer);
+        }
+    }
+
+    private void retry(Call call, String problem) {
+        long nowNanos = System.nanoTime();
+        call.problem = problem;
+        call.dueNanos = nowNanos + pauseAfter(nowNanos - call.beganNanos);
+    }
+
+    private void refused(Call call, Response.Refused refused) {
+        if (refused.code() == ErrorCode.BUSY) {
+            retry(call, refused.message());
+        } else if (refused.code() == ErrorCode.SESSION_EXPIRED) {
+            session.abandon();
+        } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
+            giveUp(call, new Refusal("ERR " + refused.message()));
+        } else {
+            // This is the answer under its number, so no other attempt has had an effect.
+            forget(call);
+            String code = refused.code() == ErrorCode.DENIED ? "NOPERM " : "ERR ";
+            call.result.completeExceptionally(new Refusal(code + refused.message()));
+        }
+    }
+
+    /** Ends a call for a reason that says nothing about its earlier attempts. */
+    private void giveUp(Call call, Refusal why) {
+        forget(call);
+        boolean isUnknown = call.kind == Kind.WRITE && (call.mayBeDone || call.isOut);
+        call.result.completeExceptionally(isUnknown ? new UnknownOutcome() : why);
+    }
+
+    private void forget(Call call) {
+        calls.remove(call);
+        unanswered.remove(call.number);
+    }
+
+    @Override
+    public void attached() {
+        List.copyOf(calls).forEach(this::send);
+        if (!waits.isEmpty()) {
+            keepAlive();
+        }
+    }
+
+    @Override
+    public void ended() {
+        Refusal ended = new Refusal("TRYAGAIN the session of this node has ended: try again");
+        List<Call> lost = new ArrayList<>();
+        for (Call call : calls) {
+            if (call.kind == Kind.OF_SESSION || (call.kind == Kind.WRITE && call.mayBeDone)) {
+                lost.add(call);
+            }
+            call.number = 0;
+        }
+        unanswered.clear();
+        List<CompletableFuture<Boolean>> waiting = List.copyOf(waits.values());
+        lost.forEach(call -> giveUp(call, ended));
+        waiting.forEach(wait -> wait.completeExceptionally(ended));
+    }
+
+    @Override
+    public void refused(Refusal why) {
+        List.copyOf(calls).forEach(call -> giveUp(call, why));
+    }
+
+    @Override
+    public void heard(Response news) {
+        if (news instanceof Response.Granted granted) {
+            endWait(granted.grant().number(), true);
+        } else if (news instanceof Response.WaitRefused refused) {
+            endWait(refused.number(), false);
+        } else if (news instanceof Response.KeptAlive alive) {
+            alive.grants().forEach(grant -> endWait(grant.number(), true));
+            alive.gone().forEach(number -> endWait(number, false));
+        }
+    }
+
+    private void endWait(long number, boolean isGranted) {
+        CompletableFuture<Boolean> wait = waits.get(number);
+        if (wait != null) {
+            wait.complete(isGranted);
+        }
+    }
+}

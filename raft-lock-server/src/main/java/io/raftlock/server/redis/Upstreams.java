@@ -1,0 +1,110 @@
+package io.raftlock.server.redis;
+
+import io.netty.channel.EventLoop;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** The {@link Upstream} of each caller, and the timer that drives them while there are any. */
+final class Upstreams {
+    private static final long TICK_MILLIS = 20;
+
+    private final EventLoop loop;
+    private final LeaderSession.Route route;
+    private final int most;
+
+    /** The one that was used longest ago comes first. */
+    private final Map<RedisCaller, Upstream> byCaller = new LinkedHashMap<>(16, 0.75f, true);
+
+    private boolean isTicking;
+
+    Upstreams(EventLoop loop, LeaderSession.Route route, int most) {
+        this.loop = loop;
+        this.route = route;
+        this.most = most;
+    }
+
+    /**
+     * Returns the caller's upstream, for use at once.
+     *
+     * @throws Refusal if there is no room for another one
+     */
+    Upstream of(RedisCaller caller) {
+        Upstream known = byCaller.get(caller);
+        if (known != null) {
+            return known;
+        }
+        if (byCaller.size() >= most) {
+            evictOne();
+        }
+        Upstream added = new Upstream(route, caller);
+        byCaller.put(caller, added);
+        if (!isTicking) {
+            isTicking = true;
+            Future<?> unused = schedule(this::tick, TICK_MILLIS);
+        }
+        return added;
+    }
+
+    private void evictOne() {
+        for (Map.Entry<RedisCaller, Upstream> each : byCaller.entrySet()) {
+            if (each.getValue().isIdle()) {
+                Upstream evicted = each.getValue();
+                byCaller.remove(each.getKey());
+                evicted.abandon();
+                return;
+            }
+        }
+        throw new Refusal(
+                "TRYAGAIN this node serves too many hosts and users at once: try again, or at another node");
+    }
+
+    private void tick() {
+        long nowNanos = System.nanoTime();
+        List<Map.Entry<RedisCaller, Upstream>> all = new ArrayList<>();
+        byCaller.forEach((caller, upstream) -> all.add(Map.entry(caller, upstream)));
+        try {
+            for (Map.Entry<RedisCaller, Upstream> each : all) {
+                if (!each.getValue().tick(nowNanos)) {
+                    byCaller.remove(each.getKey(), each.getValue());
+                }
+            }
+        } finally {
+            isTicking = !byCaller.isEmpty() && !loop.isShuttingDown();
+            if (isTicking) {
+                Future<?> unused = schedule(this::tick, TICK_MILLIS);
+            }
+        }
+    }
+
+    /** Ends all sessions, so that their waits do not stay in the queues until they expire. */
+    void close() {
+        List.copyOf(byCaller.values()).forEach(Upstream::abandon);
+    }
+
+    /** Completes when this node leads or follows a leader, and is refused if that takes long. */
+    CompletableFuture<Void> awaitLeader() {
+        CompletableFuture<Void> known = new CompletableFuture<>();
+        awaitLeader(known, System.nanoTime());
+        return known;
+    }
+
+    private void awaitLeader(CompletableFuture<Void> known, long sinceNanos) {
+        if (!route.node().leadership().leaderId().isEmpty()) {
+            known.complete(null);
+        } else if (System.nanoTime() - sinceNanos > Upstream.PATIENCE_NANOS) {
+            known.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
+        } else {
+            Future<?> unused = schedule(() -> awaitLeader(known, sinceNanos), TICK_MILLIS);
+        }
+    }
+
+    Future<?> schedule(Runnable task, long delayMillis) {
+        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,87 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.ExactText;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.LockName;
+
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Reads the words of a command. Each method throws a {@link Refusal} if a word is invalid. */
+final class Words {
+    private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
+    private static final int MAX_SHOWN = 40;
+
+    private Words() {}
+
+    static String upper(String word) {
+        return word.toUpperCase(Locale.ROOT);
+    }
+
+    /** Checks the number of words, the command's name included. */
+    static void requireCount(List<String> words, int least, int most) {
+        if (words.size() < least || words.size() > most) {
+            throw wrongCount(words);
+        }
+    }
+
+    static Refusal wrongCount(List<String> words) {
+        return new Refusal(
+                "ERR wrong number of arguments for '%s' command"
+                        .formatted(shown(words.get(0)).toLowerCase(Locale.ROOT)));
+    }
+
+    static long integer(String word) {
+        if (!INTEGER.matcher(word).matches()) {
+            throw new Refusal("ERR value is not an integer or out of range");
+        }
+        return Long.parseLong(word);
+    }
+
+    static LockName name(String word) {
+        try {
+            return new LockName(text(word, "a key"));
+        } catch (IllegalArgumentException invalid) {
+            throw new Refusal("ERR keys are lock names, and " + invalid.getMessage());
+        }
+    }
+
+    /**
+     * Decodes UTF-8.
+     *
+     * @param what the word is, for the error
+     */
+    static String text(String word, String what) {
+        try {
+            return ExactText.decode(word.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (CharacterCodingException binary) {
+            throw new Refusal("ERR %s must be UTF-8 text, not binary".formatted(what));
+        }
+    }
+
+    static Bytes value(String word) {
+        if (word.length() > KeyTransaction.MAX_VALUE_BYTES) {
+            throw new Refusal(
+                    "ERR a value may have at most %d bytes, but this one has %d: raft-lock keeps locks and is not a cache"
+                            .formatted(KeyTransaction.MAX_VALUE_BYTES, word.length()));
+        }
+        return new Bytes(word.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    static String of(Bytes value) {
+        return new String(value.toArray(), StandardCharsets.ISO_8859_1);
+    }
+
+    static String of(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the start of a word in printable ASCII, for an error. */
+    static String shown(String word) {
+        return word.substring(0, Math.min(word.length(), MAX_SHOWN)).replaceAll("[^ -~]", "?");
+    }
+}

@@ -1,0 +1,82 @@
+package io.raftlock.server.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.host.Await;
+import io.raftlock.server.Patience;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+class RedisFailoverTest {
+    private RedisCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        cluster = new RedisCluster(folder, 3, "");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void keysWaitsAndCommandsInFlightSurviveTheLeader() throws IOException {
+        int follower = cluster.follower(1);
+        try (RespClient redis = cluster.connect(follower);
+                RespClient waiter = cluster.connect(follower);
+                RaftLockClient java = cluster.javaClient()) {
+            assertThat(redis.run("SET held v NX PX 600000")).isEqualTo("+OK");
+            long token = (Long) redis.run("RAFTLOCK.TOKEN held v");
+            waiter.send("RAFTLOCK.ACQUIRE held next 600000 600000");
+            Await.until(
+                    "it waits",
+                    Patience.LONG,
+                    () -> java.describe("held").orElseThrow().waiters() == 1);
+            int count = 2_000;
+            for (int i = 0; i < count; i++) {
+                redis.send("SET k%d v NX PX 600000".formatted(i));
+            }
+            cluster.abort(cluster.leader());
+
+            // A retry that took effect twice would find its own key.
+            for (int i = 0; i < count; i++) {
+                assertThat(redis.read()).isEqualTo("+OK");
+            }
+            assertThat(redis.run("DELEX held IFEQ v")).isEqualTo(1L);
+            assertThat((Long) ((List<?>) waiter.read()).get(0)).isGreaterThan(token);
+        }
+    }
+
+    @Test
+    void withoutAMajorityNoReplyIsAGuess() throws IOException {
+        int leader = cluster.leader();
+        try (RespClient unsure = cluster.connect(leader);
+                RespClient late = cluster.connect(leader)) {
+            assertThat(unsure.run("SET a v NX PX 600000")).isEqualTo("+OK");
+            List.of(cluster.follower(1), cluster.follower(2)).forEach(cluster::abort);
+
+            // Refused if the leader has stepped down already, and unknown otherwise.
+            try {
+                assertThat(unsure.run("DEL a")).asString().startsWith("-TRYAGAIN");
+            } catch (EOFException unknown) {
+                assertThatExceptionOfType(IOException.class).isThrownBy(() -> unsure.run("PING"));
+            }
+            assertThat(late.run("SET b v NX PX 1000")).asString().startsWith("-TRYAGAIN");
+            assertThat(late.run("PING")).asString().startsWith("-TRYAGAIN");
+
+            cluster.heal();
+            assertThat(late.run("EXISTS b")).isEqualTo(0L);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.raftlock.server.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TokenStatus;
+import io.raftlock.harness.host.Await;
+import io.raftlock.server.Patience;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The port of a follower, beside Java clients. */
+class RedisPortTest {
+    private static RedisCluster cluster;
+    private static RaftLockClient java;
+
+    private RespClient redis;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = new RedisCluster(folder, 3, "");
+        java = cluster.javaClient();
+    }
+
+    @AfterAll
+    static void stop() {
+        java.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        redis = cluster.connect(cluster.follower(1));
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        redis.close();
+    }
+
+    private static void awaitWaiters(String name, int count) {
+        Await.until(
+                count + " wait",
+                Patience.LONG,
+                () -> java.describe(name).orElseThrow().waiters() == count);
+    }
+
+    @Test
+    void aKeyAndAJavaHolderExcludeEachOtherWithRisingTokens() throws IOException {
+        assertThat(redis.run("SET both v NX PX 600000")).isEqualTo("+OK");
+        assertThat(redis.run("SET both v NX PX 600000")).isEqualTo("nil");
+        assertThat(redis.run("RAFTLOCK.TOKEN both other")).isEqualTo("nil");
+        FencingToken token = new FencingToken((Long) redis.run("RAFTLOCK.TOKEN both v"));
+        assertThat(java.validate("both", token)).isEqualTo(TokenStatus.CURRENT);
+        assertThat(java.describe("both").orElseThrow().metadata()).isEqualTo("Redis key");
+        CompletableFuture<LockGrant> waiter = java.lock("both").acquireAsync();
+        awaitWaiters("both", 1);
+
+        assertThat(redis.run("DELEX both IFEQ v")).isEqualTo(1L);
+        assertThat(redis.run("SET both v NX PX 600000")).isEqualTo("nil");
+        assertThat(waiter.join().token()).isGreaterThan(token);
+        assertThat(redis.run("GET both")).isEqualTo("$" + Plan.HELD_BY_OTHER);
+        assertThat(redis.run("DELEX both IFEQ " + Plan.HELD_BY_OTHER)).isEqualTo(0L);
+        assertThat(redis.run("DEL both")).isEqualTo(0L);
+        assertThat(redis.run("PEXPIRE both 1")).isEqualTo(0L);
+        assertThat(redis.run("SET both v XX PX 1")).isEqualTo("nil");
+        assertThat(redis.run("PTTL both")).isEqualTo(-1L);
+        waiter.join().release();
+    }
+
+    @Test
+    void aKeyExpiresWithoutAnyCommand() throws IOException {
+        assertThat(redis.run("SET brief v NX PX 200")).isEqualTo("+OK");
+        java.lock("brief").acquire().release();
+        assertThat(redis.run("EXISTS brief")).isEqualTo(0L);
+    }
+
+    @Test
+    void aScriptThatReadsFirstRecallsACachedLock() throws IOException {
+        AcquireOptions cached = AcquireOptions.defaults().cacheFor(Duration.ofMinutes(5));
+        java.lock("cached").acquire(cached).release();
+        String script =
+                "if redis.call('exists', KEYS[1]) == 0 then return redis.call('set', KEYS[1], 'v', 'px', 9000) end";
+        assertThat(redis.call("EVAL", script, "1", "cached")).isEqualTo("+OK");
+    }
+
+    @Test
+    void acquiresWaitInOrderAndLeaveTheQueueWhenTheyGiveUpOrHangUp() throws IOException {
+        LockGrant held = java.lock("fair").acquire();
+        assertThat(redis.run("RAFTLOCK.ACQUIRE fair v 9000 100")).isEqualTo("nil");
+        awaitWaiters("fair", 0);
+        try (RespClient gone = cluster.connect(cluster.follower(2))) {
+            gone.send("RAFTLOCK.ACQUIRE fair gone 9000 600000");
+            awaitWaiters("fair", 1);
+        }
+        awaitWaiters("fair", 0);
+
+        try (RespClient second = cluster.connect(cluster.leader())) {
+            redis.send("RAFTLOCK.ACQUIRE fair first 600000 600000");
+            awaitWaiters("fair", 1);
+            second.send("RAFTLOCK.ACQUIRE fair second 600000 600000");
+            awaitWaiters("fair", 2);
+            held.release();
+
+            List<?> grant = (List<?>) redis.read();
+            assertThat((Long) grant.get(0)).isGreaterThan(held.token().value());
+            assertThat((Long) grant.get(1)).isBetween(590_000L, 599_999L);
+            assertThat(redis.run("RAFTLOCK.TOKEN fair first")).isEqualTo(grant.get(0));
+            assertThat(redis.run("DELEX fair IFEQ first")).isEqualTo(1L);
+            assertThat((Long) ((List<?>) second.read()).get(0)).isGreaterThan((Long) grant.get(0));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SET k v                       | not a cache
+                    SET k v PX 1000               | not a cache
+                    HSET k f v                    | not a cache
+                    SUBSCRIBE news                | not a cache
+                    CLUSTER SLOTS                 | no cluster mode
+                    SELECT 1                      | only database 0
+                    SET k v NX                    | redis.allow-no-expiry
+                    SETNX k v                     | redis.allow-no-expiry
+                    SET k v NX EX 601             | redis.max-ttl
+                    SET k v NX EXAT 1             | syntax error
+                    RAFTLOCK.ACQUIRE k v 600001 9 | redis.max-ttl
+                    SET ÿ v NX EX 1               | UTF-8
+                    DEL 1 2 3 4 5 6 7 8 k         | at most 8 keys
+                    EVALSHA 0123 0                | NOSCRIPT
+                    HELLO 4                       | NOPROTO
+                    """)
+    void whatIsNotServedIsRefusedWithoutEffect(String command, String why) throws IOException {
+        assertThat(redis.run(command)).asString().startsWith("-").contains(why);
+        assertThat(redis.run("EXISTS k")).isEqualTo(0L);
+    }
+
+    @Test
+    void nothingOfATransactionRuns() throws IOException {
+        for (String command : List.of("MULTI", "SET multi v NX PX 9000", "EXEC")) {
+            assertThat(redis.run(command)).asString().contains("has no MULTI");
+        }
+        assertThat(redis.run("EXISTS multi")).isEqualTo(0L);
+    }
+
+    @Test
+    void aLargeValueIsRefusedAndTheConnectionGoesOn() throws IOException {
+        assertThat(redis.call("SET", "k", "v".repeat(513), "NX")).asString().contains("512 bytes");
+        assertThat(redis.call("SET", "k", "v".repeat(5 << 20))).asString().contains("not a cache");
+        assertThat(redis.run("PING")).isEqualTo("+PONG");
+    }
+
+    @Test
+    void commandsBeyondTheLimitOfAPipelineAreRefusedInTheirPlaces() throws IOException {
+        LockGrant held = java.lock("blocks").acquire();
+        redis.send("RAFTLOCK.ACQUIRE blocks v 9000 2000");
+        int count = Backlog.MAX_COMMANDS_PER_CONNECTION + 100;
+        for (int i = 0; i < count; i++) {
+            redis.send(List.of("ECHO", "" + i));
+        }
+        assertThat(redis.read()).isEqualTo("nil");
+        List<Object> refused = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Object reply = redis.read();
+            if (!reply.equals("$" + i)) {
+                refused.add(reply);
+            }
+        }
+        assertThat(refused).hasSize(101).allMatch(reply -> reply.toString().contains("not run"));
+        held.release();
+    }
+
+    @Test
+    void aRequestOfABrowserRunsNoCommand() throws IOException {
+        redis.sendRaw("PING\r\nPOST / HTTP/1.1\r\nHost: x\r\n\r\nSET web v NX PX 9000\r\n");
+        assertThat(redis.read()).isEqualTo("+PONG");
+        assertThat(redis.read()).asString().startsWith("-ERR Protocol error");
+        assertThatExceptionOfType(EOFException.class).isThrownBy(redis::read);
+        assertThat(java.describe("web")).isEmpty();
+    }
+
+    @Test
+    void scriptsOfEvalDoNotEvictLoadedOnes() throws IOException {
+        String hash = redis.call("SCRIPT", "LOAD", "return 7").toString().substring(1);
+        for (int i = 0; i <= Scripts.MAX_PER_TABLE; i++) {
+            redis.call("EVAL", "return -" + i, "0");
+        }
+        assertThat(redis.call("EVALSHA", hash, "0")).isEqualTo(7L);
+    }
+}
