@@ -57,6 +57,13 @@ class ExposureTest {
     }
 
     @Test
+    void theRedisPortAloneExposesANode() throws IOException {
+        assertThat(Exposure.of(config("127.0.0.1", "redis-address: 0.0.0.0:7701"), leader))
+                .isEqualTo(Exposure.of(config("0.0.0.0", ""), leader))
+                .isPresent();
+    }
+
+    @Test
     void aNodeIsExposedUntilItHasTlsAndAllCallersNeedAUser() throws IOException {
         NodeConfig encrypted = config("0.0.0.0", TLS);
         assertThat(Exposure.of(config("0.0.0.0", ""), leader).orElseThrow())

@@ -22,6 +22,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the commands of one connection, and replies in their order. They begin in that order too,
@@ -31,6 +33,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     static final ConnectionLog CLOSED = new ConnectionLog("Redis port");
 
     private static final int MAX_RUNNING = 128;
+
+    /** After so long, the thread turns to other connections. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** Refused commands in a row, beyond which no more are read until they are answered. */
     private static final int MAX_REFUSED = 4_096;
@@ -72,6 +77,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private boolean isEnding;
     private boolean isAdvancing;
     private boolean mustAdvance;
+    private boolean awaitsTurn;
 
     RedisConnection(
             Channel channel, Commands commands, Backlog.Share backlog, RedisMetrics metrics) {
@@ -110,6 +116,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         advance();
     }
 
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        advance();
+    }
+
     /** Replies with an error after all earlier replies, and closes the connection. */
     void endWith(String error) {
         if (!isEnding) {
@@ -129,10 +140,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             return;
         }
         isAdvancing = true;
+        long turnEndNanos = System.nanoTime() + TURN_NANOS;
         try {
             while (mustAdvance) {
                 mustAdvance = false;
-                beginDue();
+                beginDue(turnEndNanos);
                 writeReplies();
             }
         } finally {
@@ -140,9 +152,18 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
     }
 
-    private void beginDue() {
+    /** Begins nothing while the client does not read, as a reply can be larger than its command. */
+    private void beginDue(long turnEndNanos) {
         for (Slot next = unbegun.peek(); next != null && !isOneAlone; next = unbegun.peek()) {
-            if (unanswered.size() - unbegun.size() >= MAX_RUNNING && next != unanswered.peek()) {
+            boolean isFull =
+                    unanswered.size() - unbegun.size() >= MAX_RUNNING && next != unanswered.peek();
+            if (isFull || awaitsTurn || !channel.isWritable()) {
+                return;
+            }
+            if (System.nanoTime() - turnEndNanos > 0) {
+                awaitsTurn = true;
+                Future<?> unused =
+                        channel.eventLoop().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
                 return;
             }
             Task task = next.task == null ? understand(next) : next.task;
@@ -155,6 +176,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             unbegun.remove();
             begin(next, task);
         }
+    }
+
+    private void nextTurn() {
+        awaitsTurn = false;
+        advance();
     }
 
     private Task understand(Slot slot) {

@@ -56,6 +56,8 @@ class ConfigVariablesTest {
                 admin-address: a:3
                 api-address: a:4
                 api-hosts: [a.example, b]
+                redis-address: a:5
+                redis: {max-ttl: 2m, allow-no-expiry: true}
                 admin-secret: long-enough
                 limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7, state-mib: 4}
                 snapshot: {interval: 8s, margin: 9}
@@ -71,6 +73,7 @@ class ConfigVariablesTest {
                 CLUSTER=locks RAFT_ADDRESS=0.0.0.0:1 CLIENT_ADDRESS=0.0.0.0:2 ADMIN_ADDRESS=a:3
                 API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
+                REDIS_ADDRESS=a:5 REDIS_MAX_TTL=2m REDIS_ALLOW_NO_EXPIRY=true
                 LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG API_HOSTS=A.example,b
@@ -144,6 +147,7 @@ class ConfigVariablesTest {
                     MEMBERS=a:1,b:1   | RAFT_LOCK_MEMBERS: members: found "a:1", expected ID=RAFT/CLIENT
                     MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
                     API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which is an address
+                    REDIS_MAX_TTL=25h | RAFT_LOCK_REDIS_MAX_TTL: redis.max-ttl: found 25h, expected
                     API_HOSTS=a,b:80  | RAFT_LOCK_API_HOSTS: api-hosts[1]: found host "b:80"
                     LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn
                     """)
