@@ -88,7 +88,10 @@ final class LuaLibrary {
         return new Status(true, line.contains(" ") ? line : "ERR " + line);
     }
 
-    private static String toText(Object value) {
+    private Object toText(Object value) {
+        if (value instanceof LuaValues.Stored stored) {
+            return branch.existed(stored.key()) ? stored : "false";
+        }
         if (value == NIL) {
             return "nil";
         }

@@ -13,7 +13,7 @@ class Refusal extends RuntimeException {
 
     static Refusal notALockCommand(String command) {
         return new Refusal(
-                "ERR unknown command '%s': raft-lock serves locks and is not a cache, so send this to Redis (see docs/redis.md)"
+                "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"
                         .formatted(Words.shown(command)));
     }
 

@@ -20,6 +20,7 @@ final class RandomCommands {
                     "if <get,K> ~= V then return 0 end~return <unlink,K>",
                     "local v = <get,K>;~if not v or v ~= V then return false end~<del,K>~return true",
                     "local v = <get,K>~if v == false then return -1 elseif V == v then return <del,K> end~return 0",
+                    "if tostring(<get,K>) == V then return <del,K> end~return tostring(<get,K>)",
                     "return <get,K> == V and <pexpire,K,T> or 0",
                     "local key, ms = K, tonumber(T)~if not (<get,key> == V) then return nil end~return <expire,key,math.ceil(ms / 1000)>",
                     "if <get,K> ~= V then return 0 end~local left = <pttl,K>~if left < 0 then return 0 end~<pexpire,K,T + left>~return 1",
