@@ -210,8 +210,11 @@ final class Comparison {
         return switch (cell.mode()) {
             case ASYNC -> system.isAsync();
             case RENEW -> system.canRenew();
-            case HOT -> true;
-            case BLOCKING -> !isVariant || system == PeerSystem.RAFT_LOCK_ASYNC_RELEASE;
+            case HOT -> system != PeerSystem.RAFT_LOCK_REDIS_PORT;
+            case BLOCKING ->
+                    !isVariant
+                            || system == PeerSystem.RAFT_LOCK_ASYNC_RELEASE
+                            || system == PeerSystem.RAFT_LOCK_REDIS_PORT;
             case OPEN, PROCS -> !isVariant;
         };
     }

@@ -18,6 +18,9 @@ final class WarmUp {
 
     /** Returns its parts, which last equally long. */
     static List<Cell> of(PeerSystem system) {
+        if (system == PeerSystem.RAFT_LOCK_REDIS_PORT) {
+            return List.of(Cell.closed(Mode.BLOCKING, 64));
+        }
         if (system != system.base()) {
             return List.of(Cell.closed(Mode.BLOCKING, 16), Cell.closed(Mode.HOT, 16));
         }
@@ -27,8 +30,13 @@ final class WarmUp {
                 Cell.closed(Mode.HOT, 16));
     }
 
-    /** Returns how long it lasts. A variant comes after its base, and shares most of its code. */
+    /**
+     * Returns how long it lasts. A variant comes after its base, and shares most of its code, but
+     * for the Redis port.
+     */
     static Duration length(PeerSystem system, Duration heat) {
-        return system == system.base() ? heat : heat.dividedBy(VARIANT_DIVISOR);
+        return system == system.base() || system == PeerSystem.RAFT_LOCK_REDIS_PORT
+                ? heat
+                : heat.dividedBy(VARIANT_DIVISOR);
     }
 }

@@ -8,6 +8,7 @@ import io.raftlock.client.RaftLockClient;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.redisson.Redisson;
 
+import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 
 import java.time.Duration;
@@ -21,6 +22,7 @@ public enum PeerSystem {
     RAFT_LOCK("raft-lock"),
     RAFT_LOCK_ASYNC_RELEASE("raft-lock, async release (opt-in)"),
     RAFT_LOCK_HAND_OFF("raft-lock, local hand-off (opt-in)"),
+    RAFT_LOCK_REDIS_PORT("SET NX on raft-lock's Redis port"),
     REDIS("SET NX on Redis, no persistence"),
     REDIS_FSYNC("SET NX on Redis, fsync always"),
     /** Its lock is not fair. */
@@ -48,7 +50,7 @@ public enum PeerSystem {
     /** Returns the system that this one is a variant of, or else this one. */
     public PeerSystem base() {
         return switch (this) {
-            case RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF -> RAFT_LOCK;
+            case RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT -> RAFT_LOCK;
             case REDISSON_FAIR -> REDISSON;
             case RAFT_LOCK, REDIS, REDIS_FSYNC, REDISSON, HAZELCAST, ZOOKEEPER, ETCD -> this;
         };
@@ -93,6 +95,8 @@ public enum PeerSystem {
                             builder ->
                                     builder.cacheFor(CACHE_TIME)
                                             .localHandOff(LOCAL_TURNS, LOCAL_TIME));
+            case RAFT_LOCK_REDIS_PORT ->
+                    new JedisPeer(redisPortOf(endpoints.get(number % endpoints.size())));
             case REDIS, REDIS_FSYNC -> new JedisPeer(endpoints.get(0));
             case REDISSON -> RedissonPeer.connect(endpoints, false);
             case REDISSON_FAIR -> RedissonPeer.connect(endpoints, true);
@@ -102,11 +106,17 @@ public enum PeerSystem {
         };
     }
 
+    /** The Redis port of a node is 300 above its client port. */
+    private static String redisPortOf(String clientAddress) {
+        HostAndPort client = HostAndPort.from(clientAddress);
+        return client.getHost() + ":" + (client.getPort() + 300);
+    }
+
     /** Returns a class of its client library. */
     public Class<?> clientClass() {
         return switch (this) {
             case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF -> RaftLockClient.class;
-            case REDIS, REDIS_FSYNC -> Jedis.class;
+            case RAFT_LOCK_REDIS_PORT, REDIS, REDIS_FSYNC -> Jedis.class;
             case REDISSON, REDISSON_FAIR -> Redisson.class;
             case HAZELCAST -> HazelcastClient.class;
             case ZOOKEEPER -> InterProcessMutex.class;
@@ -124,7 +134,7 @@ public enum PeerSystem {
                             "`cacheFor` %d s".formatted(CACHE_TIME.toSeconds()),
                             "`localHandOff` of %d turns and %d ms"
                                     .formatted(LOCAL_TURNS, LOCAL_TIME.toMillis()));
-            case REDIS, REDIS_FSYNC -> JedisPeer.settings();
+            case RAFT_LOCK_REDIS_PORT, REDIS, REDIS_FSYNC -> JedisPeer.settings();
             case ZOOKEEPER -> CuratorPeer.settings(tuning);
             case ETCD -> EtcdPeer.settings(tuning);
         };

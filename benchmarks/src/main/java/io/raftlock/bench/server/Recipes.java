@@ -39,7 +39,7 @@ public final class Recipes {
     /** Returns what is missing here to run the system, as a sentence; empty if nothing is. */
     public static Optional<String> missing(PeerSystem system) {
         return switch (system) {
-            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF ->
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT ->
                     Distribution.findIfBuilt().isPresent()
                             ? Optional.empty()
                             : Optional.of(
@@ -70,7 +70,11 @@ public final class Recipes {
      */
     static List<String> settings(PeerSystem system, Tuning tuning) {
         return switch (system) {
-            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, HAZELCAST -> List.of();
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT ->
+                    tuning == Tuning.THROUGHPUT
+                            ? List.of("redis-address: @host@:2770@id@")
+                            : List.of();
+            case HAZELCAST -> List.of();
             case REDIS -> List.of("save \"\"", "appendonly no");
             case REDIS_FSYNC -> List.of("save \"\"", "appendonly yes", "appendfsync always");
             case REDISSON, REDISSON_FAIR ->
@@ -91,7 +95,7 @@ public final class Recipes {
 
     static List<Launch> of(PeerSystem system) {
         return switch (system) {
-            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF ->
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT ->
                     nodes(Distribution.find());
             case REDISSON, REDISSON_FAIR -> List.of(redis(26_379));
             case REDIS -> List.of(redis(26_380));

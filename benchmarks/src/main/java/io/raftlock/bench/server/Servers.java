@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,8 +167,8 @@ public final class Servers implements AutoCloseable {
     private void start(Launch launch, List<String> settings, Path folder) throws IOException {
         Files.createDirectories(folder);
         Path config = folder.resolve(launch.template());
-        Files.writeString(config, filled(template(launch.template()), launch, folder, config));
-        Files.write(config, settings, StandardOpenOption.APPEND);
+        String text = template(launch.template()) + String.join("\n", settings) + "\n";
+        Files.writeString(config, filled(text, launch, folder, config));
         // What ZooKeeper knows its own line in the configuration by.
         Files.writeString(folder.resolve("myid"), Integer.toString(launch.number()));
         List<String> command = new ArrayList<>(site.entering(launch.number()));

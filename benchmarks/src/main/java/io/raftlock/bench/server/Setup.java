@@ -44,7 +44,9 @@ public record Setup(
         return new Setup(
                 system.label(),
                 server(system, servers.endpoints().get(0)),
-                Recipes.settings(system, tuning).stream().map(line -> "`" + line + "`").toList(),
+                Recipes.settings(system, tuning).stream()
+                        .map(line -> "`" + line.replaceAll(" @.*", "") + "`")
+                        .toList(),
                 version(jarOf(system.clientClass())),
                 system.clientSettings(tuning));
     }
@@ -88,7 +90,7 @@ public record Setup(
 
     private static String server(PeerSystem system, String endpoint) {
         return switch (system) {
-            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF ->
+            case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT ->
                     version(Distribution.find().jar());
             case REDIS, REDIS_FSYNC, REDISSON, REDISSON_FAIR -> {
                 try (Jedis redis = new Jedis(HostAndPort.from(endpoint))) {
