@@ -26,13 +26,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the commands of one connection, and replies in their order. They begin in that order too,
- * and overlap only while they use different keys.
+ * Runs the commands of one connection, and replies in their order. A command begins when all
+ * earlier ones on its keys have ended.
  */
 final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Command> {
     static final ConnectionLog CLOSED = new ConnectionLog("Redis port");
 
-    private static final int MAX_RUNNING = 128;
+    /** Of the commands without a reply, only so many of the first can begin. */
+    private static final int WINDOW = 128;
 
     /** After so long, the thread turns to other connections. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -56,6 +57,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         int count = 1;
         @Nullable Task task;
         @Nullable Reply reply;
+
+        /** Why an earlier command has waited for the leader in vain, while this one waited too. */
+        @Nullable Refusal outage;
 
         /** Whether the connection ends here, after the reply if there is one. */
         boolean isLast;
@@ -154,13 +158,17 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     /** Begins nothing while the client does not read, as a reply can be larger than its command. */
     private void beginDue(long turnEndNanos) {
-        for (Slot next = unbegun.peek(); next != null && !isOneAlone; next = unbegun.peek()) {
-            boolean isFull =
-                    unanswered.size() - unbegun.size() >= MAX_RUNNING && next != unanswered.peek();
-            if (isFull || awaitsTurn || !channel.isWritable()) {
-                return;
-            }
-            if (System.nanoTime() - turnEndNanos > 0) {
+        if (unbegun.isEmpty() || isOneAlone || awaitsTurn || !channel.isWritable()) {
+            return;
+        }
+        Slot first = unanswered.peek();
+        int room =
+                Math.max(
+                        first == unbegun.peek() ? 1 : 0,
+                        WINDOW - (unanswered.size() - unbegun.size()));
+        Set<LockName> taken = new HashSet<>(keysInUse);
+        for (Slot next : unbegun.stream().limit(room).toList()) {
+            if (next.task == null && System.nanoTime() - turnEndNanos > 0) {
                 awaitsTurn = true;
                 Future<?> unused =
                         channel.eventLoop().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
@@ -168,13 +176,15 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             }
             Task task = next.task == null ? understand(next) : next.task;
             next.task = task;
-            if (task.runsAlone()
-                    ? next != unanswered.peek()
-                    : !Collections.disjoint(keysInUse, task.keys())) {
+            boolean isDue =
+                    task.runsAlone() ? next == first : Collections.disjoint(taken, task.keys());
+            taken.addAll(task.keys());
+            if (isDue && unbegun.remove(next)) {
+                begin(next, task);
+            }
+            if (task.runsAlone()) {
                 return;
             }
-            unbegun.remove();
-            begin(next, task);
         }
     }
 
@@ -199,7 +209,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         keysInUse.addAll(task.keys());
         CompletableFuture<Reply> unused =
                 CompletableFuture.completedFuture(task)
-                        .thenCompose(started -> started.work().get())
+                        .thenCompose(
+                                started ->
+                                        slot.outage != null && task.needsLeader()
+                                                ? CompletableFuture.failedFuture(slot.outage)
+                                                : started.work().get())
                         .whenComplete((reply, failure) -> ended(slot, task, reply, failure));
     }
 
@@ -208,6 +222,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         isOneAlone &= !task.runsAlone();
         task.keys().forEach(keysInUse::remove);
         slot.reply = cause instanceof Refusal refusal ? refusal.reply() : reply;
+        if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.outage == null) {
+            // Otherwise each would wait as long again, and run long after its sender gave up.
+            unbegun.forEach(waiting -> waiting.outage = refusal);
+        }
         if (slot.reply == null) {
             metrics.unknown.incrementAndGet();
             CLOSED.note(
@@ -219,6 +237,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (slot.reply == null || commands.hasQuit()) {
             slot.isLast = true;
             isEnding = true;
+            // Some may be ahead of this one, and would hold its end up for ever.
+            unbegun.forEach(dropped -> dropped.isLast = true);
             unbegun.clear();
         }
         advance();

@@ -17,6 +17,10 @@ class Refusal extends RuntimeException {
                         .formatted(Words.shown(command)));
     }
 
+    boolean isTemporary() {
+        return String.valueOf(getMessage()).startsWith("TRYAGAIN ");
+    }
+
     Reply reply() {
         return new Reply.Failure(Words.of(String.valueOf(getMessage())));
     }

@@ -14,6 +14,10 @@ import java.util.function.Supplier;
  * @param work may also throw a {@link Refusal}
  */
 record Task(List<LockName> keys, boolean runsAlone, Supplier<CompletableFuture<Reply>> work) {
+    boolean needsLeader() {
+        return runsAlone || !keys.isEmpty();
+    }
+
     static Task done(Reply reply) {
         return new Task(List.of(), false, () -> CompletableFuture.completedFuture(reply));
     }

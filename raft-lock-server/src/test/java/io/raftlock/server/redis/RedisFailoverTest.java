@@ -72,7 +72,14 @@ class RedisFailoverTest {
             } catch (EOFException unknown) {
                 assertThatExceptionOfType(IOException.class).isThrownBy(() -> unsure.run("PING"));
             }
-            assertThat(late.run("SET b v NX PX 1000")).asString().startsWith("-TRYAGAIN");
+            // One after the other, they would take longer than the limit of a test.
+            int count = 1_000;
+            for (int i = 0; i < count; i++) {
+                late.send("SET b v NX PX 600000");
+            }
+            for (int i = 0; i < count; i++) {
+                assertThat(late.read()).asString().startsWith("-TRYAGAIN");
+            }
             assertThat(late.run("PING")).asString().startsWith("-TRYAGAIN");
 
             cluster.heal();
