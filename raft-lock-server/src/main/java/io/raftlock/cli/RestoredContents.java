@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.json.LockJson;
 import io.raftlock.protocol.Quota;
 import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.lock.LatchRecord;
@@ -70,10 +71,11 @@ final class RestoredContents {
     }
 
     private static String text(LockRecord reserved) {
-        return "%s (taken for %s)"
+        long leftMillis = reserved.hold().deadlineMillis();
+        return "%s (taken %s)"
                 .formatted(
                         LockText.name(reserved.name()),
-                        LockText.time(reserved.hold().deadlineMillis()));
+                        leftMillis == 0 ? "without an expiry" : "for " + LockText.time(leftMillis));
     }
 
     private static String text(LatchRecord latch) {
@@ -108,7 +110,7 @@ final class RestoredContents {
             root.withArray("reservations")
                     .addObject()
                     .put("name", reserved.name().value())
-                    .put("leftMillis", reserved.hold().deadlineMillis());
+                    .put("leftMillis", LockJson.leftMillis(reserved.hold().deadlineMillis(), 0));
         }
         for (LatchRecord latch : latches) {
             root.withArray("latches")

@@ -48,6 +48,7 @@ final class Commands {
     private Reply name = Reply.NIL;
     private boolean isInMulti;
     private boolean hasQuit;
+    private boolean hasGone;
     private boolean isIdentified;
     private @Nullable QueuedAcquire acquire;
 
@@ -70,8 +71,9 @@ final class Commands {
         return hasQuit;
     }
 
-    /** The connection is closed. */
-    void closed() {
+    /** The client has gone, or sends nothing more: no acquire waits from now on. */
+    void abandonWaits() {
+        hasGone = true;
         if (acquire != null) {
             acquire.abandon();
         }
@@ -168,6 +170,9 @@ final class Commands {
         return Task.alone(
                 () -> {
                     acquire = next;
+                    if (hasGone) {
+                        next.abandon();
+                    }
                     return next.run(caller, this::accepted);
                 });
     }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlock.protocol.LockName;
 import io.raftlock.server.wire.ConnectionLog;
@@ -89,7 +90,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         this.commands = commands;
         this.backlog = backlog;
         this.metrics = metrics;
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> closed());
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> inputEnded());
     }
 
     @Override
@@ -127,14 +128,31 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     /** Replies with an error after all earlier replies, and closes the connection. */
     void endWith(String error) {
+        end(new Reply.Failure(error));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded();
+        }
+    }
+
+    /** What has arrived still runs: a program may send a release and exit without the reply. */
+    private void inputEnded() {
+        commands.abandonWaits();
+        end(null);
+    }
+
+    private void end(@Nullable Reply last) {
         if (!isEnding) {
             isEnding = true;
             Slot slot = new Slot(null, 0);
-            slot.reply = new Reply.Failure(error);
+            slot.reply = last;
             slot.isLast = true;
             unanswered.add(slot);
-            advance();
         }
+        advance();
     }
 
     /** A command may be answered while another one begins, which this turns into a loop. */
@@ -158,7 +176,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     /** Begins nothing while the client does not read, as a reply can be larger than its command. */
     private void beginDue(long turnEndNanos) {
-        if (unbegun.isEmpty() || isOneAlone || awaitsTurn || !channel.isWritable()) {
+        boolean isBlocked = channel.isActive() && !channel.isWritable();
+        if (unbegun.isEmpty() || isOneAlone || awaitsTurn || isBlocked) {
             return;
         }
         Slot first = unanswered.peek();
@@ -260,7 +279,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
         ChannelFuture written = channel.writeAndFlush(out);
         if (isLast) {
-            closed();
+            dropRest();
             ChannelFuture unused = written.addListener(done -> LingeringClose.begin(channel));
         } else {
             if (!channel.config().isAutoRead() && channel.isWritable() && unanswered.isEmpty()) {
@@ -281,12 +300,12 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     }
 
     /** Commands that have not begun never do. */
-    private void closed() {
+    private void dropRest() {
         isEnding = true;
         unbegun.clear();
         unanswered.forEach(slot -> backlog.remove(slot.size));
         unanswered.clear();
-        commands.closed();
+        commands.abandonWaits();
     }
 
     @Override

@@ -83,6 +83,7 @@ public final class RedisListener implements AutoCloseable {
                 Sockets.server()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(new Initializer(this::accept))
                         .bind(address)
                         .awaitUninterruptibly();

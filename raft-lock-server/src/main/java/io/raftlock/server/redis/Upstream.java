@@ -49,7 +49,9 @@ final class Upstream implements LeaderSession.Owner {
         /** It moves to the next session, unless it may have taken effect. */
         WRITE,
         /** Its effect ends with the session. */
-        OF_SESSION
+        OF_SESSION,
+        /** Nobody waits for it, so it is repeated for as long as the session lives. */
+        CLEAN_UP
     }
 
     private static final class Call {
@@ -69,6 +71,10 @@ final class Upstream implements LeaderSession.Owner {
         Call(Kind kind, @Nullable Numbering numbering) {
             this.kind = kind;
             this.numbering = numbering;
+        }
+
+        boolean movesToNextSession() {
+            return kind == Kind.READ || (kind == Kind.WRITE && !mayBeDone);
         }
     }
 
@@ -126,12 +132,12 @@ final class Upstream implements LeaderSession.Owner {
         }
     }
 
-    /** Ends a wait or its hold. If the leader does not confirm that, the whole session ends. */
+    /** Ends a wait or its hold. If the leader refuses that, the whole session ends. */
     void cancel(SessionId of, long acquire) {
         if (session.is(of)) {
             CompletableFuture<Response> unused =
                     ask(
-                                    Kind.OF_SESSION,
+                                    Kind.CLEAN_UP,
                                     (id, number, upTo) ->
                                             new Request.CancelAcquire(id, number, upTo, acquire))
                             .whenComplete(
@@ -166,7 +172,7 @@ final class Upstream implements LeaderSession.Owner {
             keepAlive();
         }
         for (Call call : List.copyOf(calls)) {
-            if (nowNanos - call.beganNanos > PATIENCE_NANOS) {
+            if (nowNanos - call.beganNanos > PATIENCE_NANOS && call.kind != Kind.CLEAN_UP) {
                 String why = call.problem.isEmpty() ? session.problem() : call.problem;
                 giveUp(call, new Refusal("TRYAGAIN " + why));
             } else if (nowNanos - call.dueNanos >= 0) {
@@ -262,9 +268,13 @@ final class Upstream implements LeaderSession.Owner {
         } else {
             // This is the answer under its number, so no other attempt has had an effect.
             forget(call);
-            String code = refused.code() == ErrorCode.DENIED ? "NOPERM " : "ERR ";
-            call.result.completeExceptionally(new Refusal(code + refused.message()));
+            call.result.completeExceptionally(refusalOf(refused));
         }
+    }
+
+    private static Refusal refusalOf(Response.Refused refused) {
+        return new Refusal(
+                (refused.code() == ErrorCode.DENIED ? "NOPERM " : "ERR ") + refused.message());
     }
 
     /** Ends a call for a reason that says nothing about its earlier attempts. */
@@ -292,7 +302,7 @@ final class Upstream implements LeaderSession.Owner {
         Refusal ended = new Refusal("TRYAGAIN the session of this node has ended: try again");
         List<Call> lost = new ArrayList<>();
         for (Call call : calls) {
-            if (call.kind == Kind.OF_SESSION || (call.kind == Kind.WRITE && call.mayBeDone)) {
+            if (!call.movesToNextSession()) {
                 lost.add(call);
             }
             call.number = 0;
@@ -313,7 +323,10 @@ final class Upstream implements LeaderSession.Owner {
         if (news instanceof Response.Granted granted) {
             endWait(granted.grant().number(), true);
         } else if (news instanceof Response.WaitRefused refused) {
-            endWait(refused.number(), false);
+            CompletableFuture<Boolean> wait = waits.get(refused.number());
+            if (wait != null) {
+                wait.completeExceptionally(refusalOf(refused.why()));
+            }
         } else if (news instanceof Response.KeptAlive alive) {
             alive.grants().forEach(grant -> endWait(grant.number(), true));
             alive.gone().forEach(number -> endWait(number, false));

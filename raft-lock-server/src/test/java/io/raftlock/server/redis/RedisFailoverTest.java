@@ -62,9 +62,19 @@ class RedisFailoverTest {
     void withoutAMajorityNoReplyIsAGuess() throws IOException {
         int leader = cluster.leader();
         try (RespClient unsure = cluster.connect(leader);
-                RespClient late = cluster.connect(leader)) {
+                RespClient late = cluster.connect(leader);
+                RaftLockClient java = cluster.javaClient()) {
+            RespClient waiter = cluster.connect(leader);
             assertThat(unsure.run("SET a v NX PX 600000")).isEqualTo("+OK");
+            assertThat(waiter.run("SET c v NX PX 600000")).isEqualTo("+OK");
+            waiter.send("RAFTLOCK.ACQUIRE c next 600000 600000");
+            Await.until(
+                    "it waits",
+                    Patience.LONG,
+                    () -> java.describe("c").orElseThrow().waiters() == 1);
             List.of(cluster.follower(1), cluster.follower(2)).forEach(cluster::abort);
+
+            waiter.close();
 
             // Refused if the leader has stepped down already, and unknown otherwise.
             try {
@@ -84,6 +94,8 @@ class RedisFailoverTest {
 
             cluster.heal();
             assertThat(late.run("EXISTS b")).isEqualTo(0L);
+            assertThat(late.run("DEL c")).isEqualTo(1L);
+            assertThat(late.run("SET c v NX PX 1000")).as("the wait is cancelled").isEqualTo("+OK");
         }
     }
 }

@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,6 +156,27 @@ class RedisPortTest {
     void whatIsNotServedIsRefusedWithoutEffect(String command, String why) throws IOException {
         assertThat(redis.run(command)).asString().startsWith("-").contains(why);
         assertThat(redis.run("EXISTS k")).isEqualTo(0L);
+    }
+
+    @Test
+    void commandsThatHaveArrivedRunAlthoughTheClientHasGone() throws IOException {
+        assertThat(redis.run("SET exit v NX PX 600000")).isEqualTo("+OK");
+        try (RespClient leaving = cluster.connect(cluster.follower(2))) {
+            leaving.send(List.of("PEXPIRE", "exit", "600000"));
+            leaving.send("DELEX exit IFEQ v");
+        }
+        Await.until("it is released", Patience.LONG, () -> java.describe("exit").isEmpty());
+    }
+
+    @Test
+    void aClientThatHasClosedItsOutputGetsItsReplies() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0));
+                RespClient once = new RespClient(socket)) {
+            once.send("EXISTS none");
+            socket.shutdownOutput();
+            assertThat(once.read()).isEqualTo(0L);
+            assertThatExceptionOfType(EOFException.class).isThrownBy(once::read);
+        }
     }
 
     @Test
