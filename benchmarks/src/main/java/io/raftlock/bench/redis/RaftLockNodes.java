@@ -1,0 +1,62 @@
+package io.raftlock.bench.redis;
+
+import io.raftlock.harness.cluster.NodeProcess;
+import io.raftlock.harness.cluster.ProcessCluster;
+import io.raftlock.harness.host.LoopbackPorts;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** Three nodes with the Redis port. */
+final class RaftLockNodes implements Replicas {
+    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
+
+    private final ProcessCluster cluster;
+
+    RaftLockNodes(Path folder) {
+        cluster = ProcessCluster.layOut(folder, 3, List.of());
+        LoopbackPorts free = new LoopbackPorts();
+        cluster.nodes()
+                .forEach(node -> node.environment().put(ADDRESS, "127.0.0.1:" + free.next()));
+    }
+
+    @Override
+    public String label() {
+        return "raft-lock with 3 nodes";
+    }
+
+    @Override
+    public void heal() {
+        cluster.start();
+        cluster.awaitAgreement();
+    }
+
+    @Override
+    public void stopReplica() {
+        cluster.awaitFollower(BOUND).kill();
+    }
+
+    @Override
+    public void failOver() {
+        List<NodeProcess> stopped =
+                cluster.nodes().stream().filter(node -> !node.isRunning()).toList();
+        cluster.awaitLeader(BOUND).kill();
+        stopped.forEach(NodeProcess::start);
+        cluster.awaitLeader(BOUND);
+    }
+
+    @Override
+    public int port() {
+        String address =
+                Objects.requireNonNull(cluster.awaitLeader(BOUND).environment().get(ADDRESS));
+        return Integer.parseInt(address.substring(address.indexOf(':') + 1));
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
