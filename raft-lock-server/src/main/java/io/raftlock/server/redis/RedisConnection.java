@@ -78,6 +78,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private final ArrayDeque<Slot> unanswered = new ArrayDeque<>();
     private final Queue<Slot> unbegun = new ArrayDeque<>();
     private final Set<LockName> keysInUse = new HashSet<>();
+    private final CompletableFuture<Void> allWritten = new CompletableFuture<>();
     private boolean isOneAlone;
     private boolean isEnding;
     private boolean isAdvancing;
@@ -142,6 +143,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private void inputEnded() {
         commands.abandonWaits();
         end(null);
+        // Without this, each short connection would keep its place for as long as it lingers.
+        CompletableFuture<Void> unused = allWritten.thenRun(() -> Sockets.close(channel));
     }
 
     private void end(@Nullable Reply last) {
@@ -280,13 +283,18 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         ChannelFuture written = channel.writeAndFlush(out);
         if (isLast) {
             dropRest();
-            ChannelFuture unused = written.addListener(done -> LingeringClose.begin(channel));
+            ChannelFuture unused = written.addListener(done -> linger());
         } else {
             if (!channel.config().isAutoRead() && channel.isWritable() && unanswered.isEmpty()) {
                 channel.config().setAutoRead(true);
             }
             mustAdvance = true;
         }
+    }
+
+    private void linger() {
+        allWritten.complete(null);
+        LingeringClose.begin(channel);
     }
 
     private void write(Slot slot, ByteBuf out) {

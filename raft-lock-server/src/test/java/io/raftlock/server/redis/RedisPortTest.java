@@ -180,6 +180,17 @@ class RedisPortTest {
     }
 
     @Test
+    void aClosedConnectionFreesItsPlace(@TempDir Path folder) throws IOException {
+        try (RedisCluster small = new RedisCluster(folder, 1, "limits: {connections: 20}")) {
+            for (int i = 0; i < 200; i++) {
+                try (RespClient brief = small.connect(0)) {
+                    assertThat(brief.run("EXISTS none")).isEqualTo(0L);
+                }
+            }
+        }
+    }
+
+    @Test
     void nothingOfATransactionRuns() throws IOException {
         for (String command : List.of("MULTI", "SET multi v NX PX 9000", "EXEC")) {
             assertThat(redis.run(command)).asString().contains("has no MULTI");
