@@ -94,12 +94,21 @@ final class Driver {
         timeline.endAll();
         until("all nodes run and follow one leader", RECOVERY_BOUND, this::isWhole);
         pass(durations.settle());
+        outwaitLongHolds();
         begin(Phase.FINAL);
         letGo();
         sweep();
         begin(Phase.STOP);
         stopNodes();
         progress.end();
+    }
+
+    /** A long hold of a hot lock can block all its callers for longer than the settling lasts. */
+    private void outwaitLongHolds() {
+        long end = System.nanoTime() + Duration.ofMillis(2 * Clients.longestTtlMillis()).toNanos();
+        while (!recorder.haveAllSucceededSince(phaseNanos) && System.nanoTime() - end < 0) {
+            tick();
+        }
     }
 
     private boolean allClientsAnswered() {

@@ -15,8 +15,9 @@ final class Recorder implements Consumer<Event> {
     private final EventLog log;
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong complaints = new AtomicLong();
-    private final Map<Long, String> callers = new ConcurrentHashMap<>();
+    private final Map<Long, Event.Invoked> calls = new ConcurrentHashMap<>();
     private final Set<String> haveAnswers = ConcurrentHashMap.newKeySet();
+    private final Map<Event.Action, Long> lastOkNanos = new ConcurrentHashMap<>();
     private volatile boolean isSwept;
 
     Recorder(EventLog log) {
@@ -26,7 +27,7 @@ final class Recorder implements Consumer<Event> {
     @Override
     public void accept(Event event) {
         if (event instanceof Event.Invoked invoked) {
-            callers.put(invoked.call(), invoked.client());
+            calls.put(invoked.call(), invoked);
         } else if (event instanceof Event.Returned returned) {
             answered(returned);
         } else if (event instanceof Event.NodeEnded ended && !ended.wanted()) {
@@ -41,9 +42,10 @@ final class Recorder implements Consumer<Event> {
 
     private void answered(Event.Returned returned) {
         answered.incrementAndGet();
-        String client = callers.remove(returned.call());
-        if (client != null && returned.result() == Event.Result.OK) {
-            haveAnswers.add(client);
+        Event.Invoked call = calls.remove(returned.call());
+        if (call != null && returned.result() == Event.Result.OK) {
+            haveAnswers.add(call.client());
+            lastOkNanos.merge(call.action(), returned.atNanos(), Math::max);
         }
     }
 
@@ -60,6 +62,11 @@ final class Recorder implements Consumer<Event> {
     /** Whether the final client has tried all locks. */
     boolean hasSwept() {
         return isSwept;
+    }
+
+    /** Whether each kind of call that has ever succeeded has done so since that time. */
+    boolean haveAllSucceededSince(long nanos) {
+        return lastOkNanos.values().stream().allMatch(last -> last >= nanos);
     }
 
     /** Whether a call of this client has succeeded. */

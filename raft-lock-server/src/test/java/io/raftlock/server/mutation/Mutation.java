@@ -143,7 +143,8 @@ public enum Mutation {
     SPARE_TOKENS_OVERLAP_THE_COMMANDS_OF_THE_ENTRY(
             "lock/LockStateMachine", " + outcomes.size();", " + 1;"),
     A_LOCK_IS_CACHED_THOUGH_OTHERS_WAIT("lock/Recalls", " && !claim.isProxy()", " && false"),
-    A_SET_RECALLS_ONE_OF_ITS_LOCKS("lock/Recalls", "wanted.names()", "List.of(wanted.name())"),
+    A_SET_RECALLS_ONE_OF_ITS_LOCKS(
+            "lock/Recalls", "name : wanted)", "name : wanted.stream().limit(1).toList())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
             "lock/LockStateMachine", "session.recalls().toTell(turn)", "List.of()"),
