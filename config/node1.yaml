@@ -1,27 +1,27 @@
-# Node 1 of a cluster of three on one machine, as the script "cluster" starts it.
-# All keys are explained in docs/configuration.md; an unknown key stops the node from starting.
+# Node 1 of the three-node trial cluster that the script "cluster" starts on one machine.
+# docs/configuration.md explains all keys. An unknown key prevents the node from starting.
 
-# Which of the members below this node is.
+# The id of this node in "members" below.
 node-id: n1
 
 # A name of your choice, the same on all nodes of a cluster.
 cluster: raft-lock
 
-# What operators show to change the members and to read a backup. The same on all nodes.
-# Choose one of your own: this one is public. ${NAME} takes it from an environment variable.
+# Authenticates operators, for example for member changes and backups. The same on all nodes.
+# This value is public, so choose your own. ${NAME} reads it from an environment variable.
 admin-secret: only-for-this-machine
 
-# Log, term and vote, snapshots. Relative to this file. For this node alone.
+# The Raft log, vote and snapshots. Relative to this file. Each node needs its own directory.
 data-dir: ../data/node1/store
 
-# Where this node listens, if not at the addresses that the list below gives it:
+# Listen addresses, if they differ from this node's entry in "members":
 # raft-address: 0.0.0.0:7101
 # client-address: 0.0.0.0:7401
 
 # Health and metrics over HTTP: curl 127.0.0.1:7501/health, and /metrics for Prometheus.
 admin-address: 127.0.0.1:7501
 
-# Locks over HTTP, and the console for a browser: http://127.0.0.1:7601/
+# The HTTP API and the web console: http://127.0.0.1:7601/
 api-address: 127.0.0.1:7601
 
 # Locks for Redis clients: redis-cli -p 7701 SET job me NX PX 10000
@@ -31,8 +31,8 @@ redis-address: 127.0.0.1:7701
 # that the loss of all disks does not go unnoticed.
 # bootstrap: true
 
-# All nodes, with the addresses at which the others and the clients reach them. The same list on
-# every node. It counts for the first start only: "raft-lock members" changes a running cluster.
+# All nodes, with the addresses at which other nodes and clients reach them. The same on every node.
+# This list only bootstraps the cluster: use "raft-lock members" to change a running one.
 members:
   - id: n1
     raft: 127.0.0.1:7101
@@ -44,24 +44,26 @@ members:
     raft: 127.0.0.1:7103
     client: 127.0.0.1:7403
 
-# error, warn, info or debug. A running node follows a change.
+# error, warn, info or debug. A change takes effect without a restart.
 # log-level: info
 
-# What clients may ask for. A session that is not kept alive for its TTL ends, and frees its locks.
+# The TTLs that clients may request. A session expires, and loses its locks, after one TTL without
+# a keep-alive.
 session:
-  # Below about 5s the failure of a leader can cost clients their locks.
+  # Below about 5s, a leader failure can cost clients their locks.
   min-ttl: 1s
   max-ttl: 1h
 
 limits:
   connections: 10000
   outstanding-commands: 16384
-  # With less free space on the disk of data-dir, this node hands leadership over.
+  # With less free space on the disk of data-dir, this node transfers leadership.
   low-disk-mib: 256
-  # Heap for locks and sessions; beyond it, new ones are refused. 0 is a share of the heap.
+  # Heap for locks and sessions; beyond it, new ones are rejected. 0 selects a share of the heap.
   state-mib: 0
 
-# A snapshot is taken every interval in which at least so many log entries were applied.
+# After each interval, a snapshot is taken if at least "margin" log entries were applied since
+# the last one.
 snapshot:
   interval: 5m
   margin: 1000

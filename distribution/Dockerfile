@@ -8,7 +8,7 @@ RUN groupadd --gid 10001 raft-lock \
 COPY lib /opt/raft-lock/lib/
 COPY bin/raft-lock bin/class-data bin/lib*.sh /opt/raft-lock/bin/
 COPY raft-lock-server-*.jar /opt/raft-lock/
-# Commands start faster with it, also in a container that runs only one.
+# A built-in class-data archive speeds up commands, even in a container that runs only one.
 RUN /opt/raft-lock/bin/class-data || echo "The commands will start without an archive."
 
 # A node also needs RAFT_LOCK_NODE_ID and RAFT_LOCK_MEMBERS.

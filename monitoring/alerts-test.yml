@@ -41,7 +41,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: locks, peer: n2}
             exp_annotations:
-              summary: The leader of locks does not reach n2, so start or replace that node before another fails.
+              summary: The leader of locks cannot reach n2, so start or replace that node before another fails.
 
   - interval: 1m
     input_series:
@@ -80,7 +80,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: locks, instance: n1}
             exp_annotations:
-              summary: More than 1 % of the log syncs of n1 take over 100 ms, so give it a disk of its own.
+              summary: More than 1 % of the log syncs of n1 take over 100 ms, so give it a dedicated disk.
 
   - interval: 1m
     input_series:
@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: locks, instance: n1}
             exp_annotations:
-              summary: The state takes more than 80 % of the limit of n1, so free locks or add heap before new ones are refused.
+              summary: The state uses more than 80 % of the limit of n1, so free locks or add heap before new ones are refused.
 
   - interval: 1m
     input_series:
@@ -277,7 +277,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: locks}
             exp_annotations:
-              summary: A member of locks still has no vote, so start it with an empty data directory or remove it.
+              summary: A member of locks is still not a voter, so start it with an empty data directory or remove it.
 
   - interval: 1m
     input_series:
@@ -354,7 +354,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: locks, instance: n1}
             exp_annotations:
-              summary: n1 refuses its renewed certificate and keeps the old one, so read the reason in its log.
+              summary: n1 rejects its renewed certificate and keeps the old one, so read the reason in its log.
 
   # Older versions do not name their cluster.
   - interval: 1m

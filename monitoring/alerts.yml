@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Each cluster has a scrape job or a namespace of its own; see docs/monitoring.md.
+# Alert rules for Prometheus. Give each cluster its own scrape job or namespace; see docs/monitoring.md.
 groups:
   - name: raft-lock
     rules:
@@ -39,7 +39,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The leader of {{ $labels.job }} does not reach {{ $labels.peer }}, so start or replace that node before another fails."
+          summary: "The leader of {{ $labels.job }} cannot reach {{ $labels.peer }}, so start or replace that node before another fails."
 
       - alert: RaftLockFailureToleranceLow
         expr: max by (job, namespace) (raftlock_failure_tolerance < raftlock_configured_failure_tolerance and raftlock_leading == 1)
@@ -53,7 +53,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "A member of {{ $labels.job }} still has no vote, so start it with an empty data directory or remove it."
+          summary: "A member of {{ $labels.job }} is still not a voter, so start it with an empty data directory or remove it."
 
       - alert: RaftLockVoterDead
         expr: max by (job, namespace, peer) (max_over_time(raftlock_peer_reachable[2m])) == 0
@@ -94,7 +94,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "More than 1 % of the log syncs of {{ $labels.instance }} take over 100 ms, so give it a disk of its own."
+          summary: "More than 1 % of the log syncs of {{ $labels.instance }} take over 100 ms, so give it a dedicated disk."
 
       - alert: RaftLockSlowCommits
         expr: histogram_quantile(0.99, sum by (job, namespace, le) (rate(raftlock_commit_seconds_bucket[5m]))) > 0.25
@@ -115,7 +115,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The state takes more than 80 % of the limit of {{ $labels.instance }}, so free locks or add heap before new ones are refused."
+          summary: "The state uses more than 80 % of the limit of {{ $labels.instance }}, so free locks or add heap before new ones are refused."
 
       - alert: RaftLockSnapshotsFail
         expr: increase(raftlock_snapshots_failed_total[15m]) > 0
@@ -175,7 +175,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses its renewed certificate and keeps the old one, so read the reason in its log."
+          summary: "{{ $labels.instance }} rejects its renewed certificate and keeps the old one, so read the reason in its log."
 
       - alert: RaftLockMixedVersions
         expr: count by (job, namespace) (count by (job, namespace, version) (raftlock_version)) > 1

@@ -1,7 +1,7 @@
 # docs/kubernetes.md explains installation and the procedures.
 
-# Lets "helm install" create a new, empty cluster. The permission ends with the installation, and the
-# value has no effect on upgrades. Leave it off to reuse volumes or to restore a backup.
+# Lets "helm install" create a new, empty cluster. Bootstrapping is disabled again after the
+# installation, and upgrades ignore this value. Leave it off to reuse volumes or to restore a backup.
 bootstrap: false
 
 # 3 or 5. Change it with "helm upgrade", not with "kubectl scale".
@@ -17,8 +17,8 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The prefix of all names. Default: the release's name, with "-raft-lock" unless it contains that.
-# Neither this nor clusterDomain can change later, as the members' addresses contain them.
+# The prefix of all names. Default: the release name, plus "-raft-lock" unless it already contains that.
+# Neither this nor clusterDomain can change later, because the members' addresses contain them.
 fullnameOverride: ""
 clusterDomain: cluster.local
 
@@ -27,13 +27,13 @@ adminSecret:
   existingSecret: ""
   key: admin-secret
 
-# Running nodes follow a change.
+# A change takes effect without a restart.
 logLevel: info
-# Further keys of docs/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
+# Additional keys from docs/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
 config: {}
-# Further host names by which callers without TLS address the HTTP API, such as that of an Ingress.
+# Additional host names that HTTP API requests without TLS may use, such as that of an Ingress.
 apiHosts: []
-# Such as -Xmx2g. Raise the memory in "resources" with the heap.
+# For example -Xmx2g. If you raise the heap, also raise the memory in "resources".
 javaOptions: ""
 
 # Set existingSecret or certManager.enabled to turn TLS on.
@@ -42,17 +42,17 @@ tls:
   existingSecret: ""
   certManager:
     enabled: false
-    # Such as {kind: ClusterIssuer, name: locks}. It must fill in ca.crt, and should sign for this cluster
-    # alone. Default: a CA that the chart creates.
+    # For example {kind: ClusterIssuer, name: locks}. It must fill in ca.crt, and should sign only for
+    # this cluster. Default: a CA that the chart creates.
     issuerRef: {}
     duration: 2160h
     extraDnsNames: []
-  # "optional" also serves callers without TLS, while a running cluster changes over.
+  # "optional" also accepts connections without TLS, while you enable TLS on a running cluster.
   mode: required
   # false accepts node certificates without extended key usage.
   requireExtendedKeyUsage: true
 
-# Users who authenticate with a client certificate. The first one must administer the cluster.
+# Users who authenticate with a client certificate. The first one needs the right "administer".
 #   - name: ops
 #     rights: [{right: administer}]
 #   - name: billing
@@ -104,7 +104,7 @@ podLabels: {}
 resources:
   requests: {cpu: 500m, memory: 1536Mi}
   limits: {memory: 1536Mi}
-# Of the setup and backup Jobs. A backup holds the whole state in memory.
+# For the setup and backup Jobs. A backup holds the whole state in memory.
 jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 768Mi}
