@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -117,28 +118,11 @@ public abstract class RecordCodec<I, O, E extends Exception> {
 
     /** Reads the first components of a record that has a public constructor for just these. */
     public final <T> T readFirst(I in, Class<T> type, int count) throws E {
-        Shape shape = shapeOf(type);
-        Object[] values = new Object[count];
-        for (int at = 0; at < count; at++) {
-            values[at] = encodingOf(shape.types[at]).reader().read(in);
-        }
-        try {
-            return type.cast(shape.constructors[count].newInstance(values));
-        } catch (InvocationTargetException refused) {
-            if (refused.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw invalid("invalid " + type.getSimpleName(), refused.getCause());
-        } catch (ReflectiveOperationException notPublic) {
-            throw new IllegalStateException("cannot construct " + type, notPublic);
-        }
+        return type.cast(shapeOf(type).read(in, count));
     }
 
     public final void writeFirst(O out, Object record, int count) throws E {
-        Shape shape = shapeOf(record.getClass());
-        for (int at = 0; at < count; at++) {
-            encodingOf(shape.types[at]).writer().write(out, shape.component(record, at));
-        }
+        shapeOf(record.getClass()).write(out, record, count);
     }
 
     public final <T> List<T> readList(I in, Reader<I, T, E> element) throws E {
@@ -175,10 +159,10 @@ public abstract class RecordCodec<I, O, E extends Exception> {
                     (out, values) -> writeList(out, (List<?>) values, element.writer()));
         }
         if (type instanceof Class<?> record && record.isRecord()) {
-            int count = shapeOf(record).types.length;
+            Shape shape = shapeOf(record);
+            int count = shape.parts.size();
             return new Encoding<>(
-                    in -> readFirst(in, record, count),
-                    (out, value) -> writeFirst(out, value, count));
+                    in -> shape.read(in, count), (out, value) -> shape.write(out, value, count));
         }
         throw new IllegalStateException("no encoding is defined for " + type);
     }
@@ -187,20 +171,22 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         return shapes.computeIfAbsent(record, Shape::new);
     }
 
-    /** What reflection says about a record. */
-    private static final class Shape {
-        final RecordComponent[] components;
-        final Type[] types;
+    /** The components and constructors of a record. */
+    private final class Shape {
+        final Class<?> record;
+        final List<Part> parts = new ArrayList<>();
 
         /** The constructors that take the first components, by the number of these. */
         final Constructor<?>[] constructors;
 
         Shape(Class<?> record) {
-            components = record.getRecordComponents();
-            types = new Type[components.length];
-            Arrays.setAll(types, at -> components[at].getGenericType());
+            this.record = record;
+            RecordComponent[] components = record.getRecordComponents();
             Class<?>[] erased = new Class<?>[components.length];
-            Arrays.setAll(erased, at -> components[at].getType());
+            for (int at = 0; at < components.length; at++) {
+                parts.add(new Part(components[at]));
+                erased[at] = components[at].getType();
+            }
             constructors = new Constructor<?>[components.length + 1];
             for (Constructor<?> each : record.getConstructors()) {
                 int count = each.getParameterCount();
@@ -210,11 +196,58 @@ public abstract class RecordCodec<I, O, E extends Exception> {
             }
         }
 
-        Object component(Object record, int at) {
+        Object read(I in, int count) throws E {
+            Object[] values = new Object[count];
+            for (int at = 0; at < count; at++) {
+                values[at] = parts.get(at).encoding().reader().read(in);
+            }
             try {
-                return components[at].getAccessor().invoke(record);
+                return constructors[count].newInstance(values);
+            } catch (InvocationTargetException refused) {
+                if (refused.getCause() instanceof Error error) {
+                    throw error;
+                }
+                throw invalid("invalid " + record.getSimpleName(), refused.getCause());
             } catch (ReflectiveOperationException notPublic) {
-                throw new IllegalStateException("cannot read " + components[at], notPublic);
+                throw new IllegalStateException("cannot construct " + record, notPublic);
+            }
+        }
+
+        void write(O out, Object value, int count) throws E {
+            for (int at = 0; at < count; at++) {
+                Part part = parts.get(at);
+                part.encoding().writer().write(out, part.of(value));
+            }
+        }
+    }
+
+    /** One component of a record. */
+    private final class Part {
+        private final Type type;
+        private final Method accessor;
+
+        /** Looked up at first use: a component that is never encoded needs none. */
+        private volatile @Nullable Encoding<I, O, E> encoding;
+
+        Part(RecordComponent component) {
+            type = component.getGenericType();
+            accessor = component.getAccessor();
+        }
+
+        Encoding<I, O, E> encoding() {
+            Encoding<I, O, E> known = encoding;
+            if (known == null) {
+                known = encodingOf(type);
+                encoding = known;
+            }
+            return known;
+        }
+
+        Object of(Object record) {
+            try {
+                return accessor.invoke(record);
+            } catch (ReflectiveOperationException notPublic) {
+                throw new IllegalStateException("cannot call " + accessor, notPublic);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.raftlock.protocol;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -50,11 +51,13 @@ public record KeyTransaction(
 
     /** Returns the names that it takes if they are free and its tests agree. */
     public List<LockName> taken() {
-        return steps.stream()
-                .map(Step::change)
-                .filter(change -> change.action() == Action.TAKE)
-                .map(change -> keys.get(change.key()))
-                .toList();
+        List<LockName> taken = new ArrayList<>(1);
+        for (Step step : steps) {
+            if (step.change().action() == Action.TAKE) {
+                taken.add(keys.get(step.change().key()));
+            }
+        }
+        return taken;
     }
 
     /** A question about one name. */

@@ -7,7 +7,9 @@ import io.raftlock.server.metrics.Activity;
 import java.util.concurrent.CompletableFuture;
 
 /** What the API needs of its node. Called on the API's thread; nothing here blocks. */
-public interface ApiNode extends GatewayNode {
+public interface ApiNode {
+    GatewayNode gateway();
+
     /** Returns the id of the cluster, and which of its members this node reaches. */
     CompletableFuture<Response.ClusterView> cluster();
 

@@ -2,8 +2,8 @@ package io.raftlock.server.api;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.Link;
 import io.raftlock.server.log.Leadership;
 
@@ -21,7 +21,7 @@ final class Links {
     /** Requests share a link only if they show the same credentials and secret. */
     private record Key(HttpCaller caller, @Nullable SessionSecret session) {}
 
-    private final ApiNode node;
+    private final GatewayNode node;
     private final Connector connector;
     private final int most;
 
@@ -30,7 +30,7 @@ final class Links {
 
     private String leaderId = "";
 
-    Links(ApiNode node, Connector connector, int most) {
+    Links(GatewayNode node, Connector connector, int most) {
         this.node = node;
         this.connector = connector;
         this.most = most;
@@ -63,24 +63,25 @@ final class Links {
                                             "this node serves too many HTTP requests at once: try again, or at another node"))
                     .close();
         }
-        Link link = leadership.leading() ? connector.toThisNode(caller) : toOtherNode(caller);
+        if (!caller.certificateName().isEmpty() && !leadership.leading()) {
+            throw certificateAtFollower();
+        }
+        Link link = connector.toLeader(leadership, caller);
+        if (link == null) {
+            throw noLeader();
+        }
         links.put(key, link);
         link.onClose(() -> links.remove(key, link));
         return link;
     }
 
-    private Link toOtherNode(HttpCaller caller) {
-        String address = node.addressOfOther(leaderId);
-        if (address.isEmpty()) {
-            throw noLeader();
-        }
-        if (!caller.certificateName().isEmpty()) {
-            throw new ApiError(
-                    ApiError.Code.NOT_LEADER,
-                    "a client certificate cannot be passed on: ask %s, which leads, or use a name and secret"
-                            .formatted(leaderId));
-        }
-        return connector.to(HostPort.parse(address), caller);
+    private ApiError certificateAtFollower() {
+        return node.addressOfOther(leaderId).isEmpty()
+                ? noLeader()
+                : new ApiError(
+                        ApiError.Code.NOT_LEADER,
+                        "a client certificate cannot be passed on: ask %s, which leads, or use a name and secret"
+                                .formatted(leaderId));
     }
 
     /** Returns the error for a link on which the leader has not answered. */

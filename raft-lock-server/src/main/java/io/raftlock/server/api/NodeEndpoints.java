@@ -42,14 +42,14 @@ final class NodeEndpoints {
 
     /** Says no more than the status does, since pages of any site can read it. */
     private CompletableFuture<ObjectNode> health() {
-        if (!node.leadership().isServing(config.nodeId())) {
+        if (!node.gateway().leadership().isServing(config.nodeId())) {
             throw new ApiError(ApiError.Code.NO_LEADER, "this node knows no leader: use another");
         }
         return CompletableFuture.completedFuture(Replies.object().put("healthy", true));
     }
 
     private ObjectNode cluster(Response.ClusterView view) {
-        Leadership leadership = node.leadership();
+        Leadership leadership = node.gateway().leadership();
         ClusterHealth health = new ClusterHealth(view.members());
         ObjectNode json =
                 Replies.object()

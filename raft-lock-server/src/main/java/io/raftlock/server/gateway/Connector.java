@@ -9,6 +9,7 @@ import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.log.Leadership;
 import io.raftlock.server.tls.TlsLinks;
 import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
@@ -64,7 +65,16 @@ public final class Connector {
         }
     }
 
-    public Link toThisNode(GatewayCaller caller) {
+    /** Opens a link to the leader, or returns null if there is none or its address is unknown. */
+    public @Nullable Link toLeader(Leadership leadership, GatewayCaller caller) {
+        if (leadership.leading()) {
+            return toThisNode(caller);
+        }
+        String address = node.addressOfOther(leadership.leaderId());
+        return address.isEmpty() ? null : to(HostPort.parse(address), caller);
+    }
+
+    private Link toThisNode(GatewayCaller caller) {
         count++;
         LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);
         callers.put(from, caller);
@@ -78,7 +88,7 @@ public final class Connector {
         return link;
     }
 
-    public Link to(HostPort leader, GatewayCaller caller) {
+    private Link to(HostPort leader, GatewayCaller caller) {
         return new Link(
                 loop,
                 caller.login(),

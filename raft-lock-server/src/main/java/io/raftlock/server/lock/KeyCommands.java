@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries out the transactions of the Redis port. A key is a reservation with a value, so it
@@ -175,42 +176,43 @@ final class KeyCommands {
     private void make(LogPosition at, Session session, LockName name, Change change) {
         long endMillis = change.millis() == NO_EXPIRY ? 0 : claims.clockMillis() + change.millis();
         String client = session.usage().name();
-        if (change.action() == Action.TAKE) {
-            locks.add(newKey(at, name, client, change.value(), endMillis));
-            return;
-        }
-        Grant hold = Objects.requireNonNull(holdOf(name));
         switch (change.action()) {
-            case TAKE -> throw new IllegalStateException("a free name has no hold");
+            case TAKE -> locks.add(newKey(at, name, client, change.value(), endMillis));
             case REPLACE ->
-                    locks.replace(
-                            hold,
-                            change.value().equals(valueOf(hold))
-                                    ? hold.until(endMillis)
-                                    // It stays with the quota that has admitted it.
-                                    : newKey(
-                                            at,
-                                            hold.claim().name(),
-                                            hold.toEntry().client(),
-                                            change.value(),
-                                            endMillis));
-            case DELETE -> claims.endKey(at, hold);
-            case EXPIRE -> locks.replace(hold, hold.until(endMillis));
-            case PROLONG ->
-                    locks.replace(hold, hold.until(hold.deadlineMillis() + change.millis()));
-            case ADOPT -> {
-                session.remove(hold.claim());
-                locks.replace(
-                        hold,
-                        Grant.key(
-                                hold.claim().name(),
-                                hold.token(),
-                                hold.sinceMillis(),
-                                endMillis,
-                                client,
-                                change.value()));
-            }
+                    update(
+                            name,
+                            key ->
+                                    change.value().equals(valueOf(key))
+                                            ? key.until(endMillis)
+                                            // It stays with the quota that has admitted it.
+                                            : newKey(
+                                                    at,
+                                                    key.claim().name(),
+                                                    key.toEntry().client(),
+                                                    change.value(),
+                                                    endMillis));
+            case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
+            case EXPIRE -> update(name, key -> key.until(endMillis));
+            case PROLONG -> update(name, key -> key.until(key.deadlineMillis() + change.millis()));
+            case ADOPT ->
+                    update(
+                            name,
+                            hold -> {
+                                session.remove(hold.claim());
+                                return Grant.key(
+                                        hold.claim().name(),
+                                        hold.token(),
+                                        hold.sinceMillis(),
+                                        endMillis,
+                                        client,
+                                        change.value());
+                            });
         }
+    }
+
+    private void update(LockName name, UnaryOperator<Grant> change) {
+        Grant hold = Objects.requireNonNull(holdOf(name));
+        locks.replace(hold, change.apply(hold));
     }
 
     private Grant newKey(

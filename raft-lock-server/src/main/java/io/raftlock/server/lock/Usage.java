@@ -2,13 +2,15 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.Quota;
 
-import java.util.stream.IntStream;
+import java.util.Arrays;
 import java.util.stream.Stream;
 
 /** How much a client, or the locks under a prefix, use of what quotas bound. */
 final class Usage {
     private static final int CODES =
             Stream.of(Quota.Resource.values()).mapToInt(Quota.Resource::code).max().orElse(0) + 1;
+
+    private static final int[] ZERO = new int[CODES];
 
     private final String name;
     private final int[] byCode = new int[CODES];
@@ -31,6 +33,6 @@ final class Usage {
     }
 
     boolean isZero() {
-        return IntStream.of(byCode).allMatch(amount -> amount == 0);
+        return Arrays.equals(byCode, ZERO);
     }
 }

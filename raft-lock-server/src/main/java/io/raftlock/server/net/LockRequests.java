@@ -158,31 +158,20 @@ final class LockRequests {
                 return;
             }
         }
-        ClientQuotas.Client client = quotas.of(from);
-        String overQuota = quotas.beginRequest(client);
-        if (overQuota != null) {
-            from.send(callId, new Response.Refused(ErrorCode.BUSY, overQuota));
-            return;
-        }
         long arrivalNanos = clock.nanos();
-        Consumer<Verdict> answer =
-                verdict -> {
-                    client.requestEnded();
-                    if (verdict instanceof Verdict.Done done) {
-                        times.answered(acquire, done.outcome(), arrivalNanos);
-                        if (isOverHttp) {
-                            uncollected.applied(acquire);
-                        }
-                    }
-                    answer(from, callId, command, verdict);
-                };
         // As another kind of lock, it cannot queue behind a cached mutex either.
-        if (isAnyCached && !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX))) {
-            tries.submit(
-                    from, acquire, acquire.lock().names(), () -> memory.offer(command, answer));
-        } else {
-            memory.offer(command, answer);
-        }
+        boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
+        offerClaim(
+                from,
+                callId,
+                command,
+                isTry ? acquire.lock().names() : List.of(),
+                outcome -> {
+                    times.answered(acquire, outcome, arrivalNanos);
+                    if (isOverHttp) {
+                        uncollected.applied(acquire);
+                    }
+                });
     }
 
     /** A transaction that may take a lock is a try. */
@@ -192,12 +181,26 @@ final class LockRequests {
             // Only now, so that a cluster that never serves a key keeps a short grace period.
             log.offer(new Command.SetKeyLimits(keyLimits), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));
-            return;
-        }
-        if (taken.isEmpty()) {
+        } else if (taken.isEmpty()) {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));
-            return;
+        } else {
+            offerClaim(from, callId, command, taken, outcome -> {});
         }
+    }
+
+    /**
+     * Offers a command that asks for locks, within the client's quota of requests.
+     *
+     * @param tried the locks for which it does not queue; if they are cached, it waits for their
+     *     recall
+     * @param applied is called before the response is sent
+     */
+    private void offerClaim(
+            ClientConnection from,
+            long callId,
+            Command.Numbered command,
+            List<LockName> tried,
+            Consumer<Outcome> applied) {
         ClientQuotas.Client client = quotas.of(from);
         String overQuota = quotas.beginRequest(client);
         if (overQuota != null) {
@@ -207,10 +210,13 @@ final class LockRequests {
         Consumer<Verdict> answer =
                 verdict -> {
                     client.requestEnded();
+                    if (verdict instanceof Verdict.Done done) {
+                        applied.accept(done.outcome());
+                    }
                     answer(from, callId, command, verdict);
                 };
-        if (isAnyCached) {
-            tries.submit(from, command.request(), taken, () -> memory.offer(command, answer));
+        if (isAnyCached && !tried.isEmpty()) {
+            tries.submit(from, command.request(), tried, () -> memory.offer(command, answer));
         } else {
             memory.offer(command, answer);
         }

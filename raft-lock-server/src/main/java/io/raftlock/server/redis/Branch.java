@@ -15,9 +15,7 @@ import io.raftlock.server.redis.LuaValues.Ttl;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * One way through a command or script: what it assumes about the keys, and what it would change.
@@ -51,7 +49,13 @@ final class Branch {
     }
 
     List<Change> changes() {
-        return Arrays.stream(changes).filter(Objects::nonNull).toList();
+        List<Change> made = new ArrayList<>(1);
+        for (Change change : changes) {
+            if (change != null) {
+                made.add(change);
+            }
+        }
+        return made;
     }
 
     int key(String word) {

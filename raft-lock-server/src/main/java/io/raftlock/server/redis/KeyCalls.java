@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * What a command on keys does in one branch, from a client or from a script. Its result is the
@@ -72,12 +73,12 @@ final class KeyCalls {
             case "GET" -> branch.value(onlyKey());
             case "MGET" -> new LuaValues.Table(allKeys().stream().map(branch::value).toList());
             case "GETRANGE" -> prefix();
-            case "EXISTS" -> (double) allKeys().stream().filter(branch::exists).count();
+            case "EXISTS" -> countKeys(branch::exists);
             case "TTL" -> branch.ttl(onlyKey(), SECOND_MILLIS);
             case "PTTL" -> branch.ttl(onlyKey(), 1);
             case "EXPIRE" -> expire(SECOND_MILLIS);
             case "PEXPIRE" -> expire(1);
-            case "DEL", "UNLINK" -> (double) allKeys().stream().filter(this::delete).count();
+            case "DEL", "UNLINK" -> countKeys(this::delete);
             case "DELEX" -> deleteIfEqual();
             default -> throw Refusal.notALockCommand(command);
         };
@@ -96,7 +97,9 @@ final class KeyCalls {
             } else if (option.equals("IFEQ") && condition.isEmpty() && hasOperand) {
                 condition = option;
                 expected = word(++at);
-            } else if (option.matches("[EP]X") && millis == NO_EXPIRY && hasOperand) {
+            } else if ((option.equals("EX") || option.equals("PX"))
+                    && millis == NO_EXPIRY
+                    && hasOperand) {
                 millis = expiry(++at, option.equals("EX") ? SECOND_MILLIS : 1);
             } else {
                 throw new Refusal(
@@ -257,6 +260,14 @@ final class KeyCalls {
             keys.add(key(at));
         }
         return keys;
+    }
+
+    private double countKeys(IntPredicate counts) {
+        int count = 0;
+        for (int key : allKeys()) {
+            count += counts.test(key) ? 1 : 0;
+        }
+        return count;
     }
 
     private int key(int at) {

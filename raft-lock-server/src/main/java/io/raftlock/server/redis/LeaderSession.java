@@ -6,7 +6,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.Link;
@@ -94,14 +93,10 @@ final class LeaderSession {
         if (link != null && !leadership.leaderId().equals(leaderId)) {
             link.close();
         }
-        String address = route.node().addressOfOther(leadership.leaderId());
-        if (link != null || (address.isEmpty() && !leadership.leading())) {
+        Link opened = link == null ? route.connector().toLeader(leadership, caller) : null;
+        if (opened == null) {
             return;
         }
-        Link opened =
-                leadership.leading()
-                        ? route.connector().toThisNode(caller)
-                        : route.connector().to(HostPort.parse(address), caller);
         link = opened;
         leaderId = leadership.leaderId();
         opened.onClose(

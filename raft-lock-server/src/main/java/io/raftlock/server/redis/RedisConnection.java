@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -189,7 +191,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                         first == unbegun.peek() ? 1 : 0,
                         WINDOW - (unanswered.size() - unbegun.size()));
         Set<LockName> taken = new HashSet<>(keysInUse);
-        for (Slot next : unbegun.stream().limit(room).toList()) {
+        for (Slot next : firstUnbegun(room)) {
             if (next.task == null && System.nanoTime() - turnEndNanos > 0) {
                 awaitsTurn = true;
                 Future<?> unused =
@@ -208,6 +210,15 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                 return;
             }
         }
+    }
+
+    /** Returns a copy, since a command that begins may end at once and change the queue. */
+    private List<Slot> firstUnbegun(int most) {
+        List<Slot> first = new ArrayList<>();
+        for (Iterator<Slot> all = unbegun.iterator(); all.hasNext() && first.size() < most; ) {
+            first.add(all.next());
+        }
+        return first;
     }
 
     private void nextTurn() {

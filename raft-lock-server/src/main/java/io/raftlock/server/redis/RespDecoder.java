@@ -129,9 +129,7 @@ final class RespDecoder extends ByteToMessageDecoder {
 
     private long length(String line) {
         int digits = line.length() - 1;
-        if (digits < 1
-                || digits > MAX_DIGITS
-                || !line.chars().skip(1).allMatch(digit -> digit >= '0' && digit <= '9')) {
+        if (digits < 1 || digits > MAX_DIGITS || !Words.areDigits(line, 1)) {
             throw broken("a length is not a number");
         }
         return Long.parseLong(line, 1, line.length(), 10);

@@ -9,11 +9,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** Reads the words of a command. Each method throws a {@link Refusal} if a word is invalid. */
 final class Words {
-    private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
+    private static final int MAX_DIGITS = 18;
     private static final int MAX_SHOWN = 40;
 
     private Words() {}
@@ -35,8 +34,24 @@ final class Words {
                         .formatted(shown(words.get(0)).toLowerCase(Locale.ROOT)));
     }
 
+    /** Whether the text has only ASCII digits from that index on. */
+    static boolean areDigits(String text, int from) {
+        for (int at = from; at < text.length(); at++) {
+            if (text.charAt(at) < '0' || text.charAt(at) > '9') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Parses as Redis does: without a plus sign, leading zeros or a negative zero. */
     static long integer(String word) {
-        if (!INTEGER.matcher(word).matches()) {
+        int first = word.startsWith("-") ? 1 : 0;
+        int digits = word.length() - first;
+        if (digits < 1
+                || digits > MAX_DIGITS
+                || !areDigits(word, first)
+                || (word.charAt(first) == '0' && word.length() > 1)) {
             throw new Refusal("ERR value is not an integer or out of range");
         }
         return Long.parseLong(word);

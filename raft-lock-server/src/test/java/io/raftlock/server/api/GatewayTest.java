@@ -13,8 +13,8 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.log.Leadership;
-import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
 
@@ -30,7 +30,7 @@ import java.util.function.Function;
 /** How a follower forwards requests to the leader. */
 class GatewayTest {
 
-    private record Follower(String leaderAddress) implements ApiNode {
+    private record Follower(String leaderAddress) implements GatewayNode {
         @Override
         public Leadership leadership() {
             return new Leadership("FOLLOWER", 1, false, "n2");
@@ -39,16 +39,6 @@ class GatewayTest {
         @Override
         public String addressOfOther(String memberId) {
             return leaderAddress;
-        }
-
-        @Override
-        public CompletableFuture<Response.ClusterView> cluster() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Activity activity(long afterMillis) {
-            throw new UnsupportedOperationException();
         }
 
         @Override
@@ -80,7 +70,7 @@ class GatewayTest {
         EventLoopGroup threads = Sockets.loops(1, "gateway-test");
         try (ScriptedNode older = new ScriptedNode(script.andThen(Optional::of))) {
             EventLoop loop = threads.next();
-            ApiNode node = new Follower(older.address());
+            GatewayNode node = new Follower(older.address());
             Gateway gateway =
                     new Gateway(loop, new Links(node, new Connector(loop, node, null), 1));
             Call call =
@@ -106,7 +96,7 @@ class GatewayTest {
         EventLoopGroup threads = Sockets.loops(1, "gateway-test");
         try (ScriptedNode silent = new ScriptedNode(request -> Optional.empty())) {
             EventLoop loop = threads.next();
-            ApiNode node = new Follower(silent.address());
+            GatewayNode node = new Follower(silent.address());
             Gateway gateway =
                     new Gateway(loop, new Links(node, new Connector(loop, node, null), 1));
             HttpCaller caller = new HttpCaller("127.0.0.1", "", null, "");
