@@ -34,18 +34,9 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         define(Long.class, ByteBuf::readLong, ByteBuf::writeLong);
         define(String.class, WireCodec::readText, WireCodec::writeText);
         define(LockName.class, WireCodec::readName, WireCodec::writeName);
-        define(
-                Bytes.class,
-                in -> new Bytes(readBytes(in, MAX_LIST)),
-                (out, bytes) -> writeBytes(out, bytes.toArray(), MAX_LIST));
+        define(Bytes.class, WireCodec::readValue, WireCodec::writeValue);
         defineEnum(EndReason.class, EndReason::of, EndReason::code);
         defineEnum(ErrorCode.class, ErrorCode::of, ErrorCode::code);
-        defineEnum(
-                KeyTransaction.Action.class,
-                KeyTransaction.Action::of,
-                KeyTransaction.Action::code);
-        defineEnum(
-                KeyTransaction.Check.class, KeyTransaction.Check::of, KeyTransaction.Check::code);
         defineEnum(LockMode.Kind.class, LockMode.Kind::of, LockMode.Kind::code);
         defineEnum(MemberState.class, MemberState::of, MemberState::code);
         defineEnum(Quota.Resource.class, Quota.Resource::of, Quota.Resource::code);
@@ -86,6 +77,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             AcquireCodec.write(out, acquire);
         } else if (request instanceof Request.Release release) {
             writeRelease(out, release);
+        } else if (request instanceof Request.Transact transact) {
+            TransactCodec.write(out, transact);
         } else {
             WIRE.write(out, request);
         }
@@ -96,6 +89,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             case ACQUIRE -> AcquireCodec.read(in);
             case ACQUIRE_WITH_OPTIONS -> AcquireCodec.readWithOptions(in);
             case RELEASE -> readRelease(in);
+            case TRANSACT -> TransactCodec.read(in);
             default -> WIRE.read(in, kind.type());
         };
     }
@@ -106,6 +100,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             out.writeLong(granted.clockMillis());
         } else if (response instanceof Response.Queued queued) {
             out.writeInt(queued.position());
+        } else if (response instanceof Response.Transacted transacted) {
+            TransactCodec.writeResult(out, transacted.result());
         } else if (!(response instanceof Response.Released)) {
             WIRE.write(out, response);
         }
@@ -116,6 +112,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             case GRANTED -> new Response.Granted(readGrant(in), in.readLong());
             case QUEUED -> new Response.Queued(in.readInt());
             case RELEASED -> new Response.Released();
+            case TRANSACTED -> new Response.Transacted(TransactCodec.readResult(in));
             default -> WIRE.read(in, kind.type());
         };
     }
@@ -171,6 +168,14 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         byte[] bytes = new byte[length];
         in.readBytes(bytes);
         return bytes;
+    }
+
+    static void writeValue(ByteBuf out, Bytes value) {
+        writeBytes(out, value.toArray(), MAX_LIST);
+    }
+
+    static Bytes readValue(ByteBuf in) {
+        return new Bytes(readBytes(in, MAX_LIST));
     }
 
     static void writeText(ByteBuf out, String text) {

@@ -14,7 +14,7 @@ import java.io.IOException;
 /**
  * Commands as bytes. A command is the components of its {@link Command.Kind#body()}, so a new kind
  * needs nothing here. The exceptions are acquires, kinds that are older than a component, and the
- * release, which is too frequent for reflection.
+ * release and the key transaction, which are too frequent for reflection.
  */
 final class CommandCodec {
     private CommandCodec() {}
@@ -27,6 +27,7 @@ final class CommandCodec {
                     writeWithOptions(
                             out, (Request.Acquire) body, ((Command.Numbered) command).extras());
             case RELEASE -> writeRelease(out, (Request.Release) body);
+            case TRANSACT -> TransactCodec.write(out, (Request.Transact) body);
             case OPEN_SESSION -> DISK.writeFirst(out, body, 3);
             case OPEN_SESSION_OF_USER -> {
                 out.writeLong(((Command.OpenSession) body).user());
@@ -53,6 +54,7 @@ final class CommandCodec {
                         yield options.extras().addTo(readAcquire(in, options));
                     }
                     case RELEASE -> readRelease(in);
+                    case TRANSACT -> TransactCodec.read(in);
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
@@ -145,8 +147,7 @@ final class CommandCodec {
                 secret);
     }
 
-    private static void writeNumbered(FieldWriter out, Request.Numbered request)
-            throws IOException {
+    static void writeNumbered(FieldWriter out, Request.Numbered request) throws IOException {
         out.writeLong(request.session().value());
         out.writeLong(request.number());
         out.writeLong(request.answeredUpTo());
