@@ -7,42 +7,49 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tests that docs/guarantees.md names are there, and no known failure is left out. */
+/** Every promise and every known failure mode names tests, and those tests exist. */
 class GuaranteesTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern REFERENCE = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
+    private static final Path GUARANTEES = ROOT.resolve("docs/guarantees.md");
+    private static final Path FAILURE_MODES = ROOT.resolve("chaos-tests/KNOWN-FAILURE-MODES.md");
+
+    /** A test class, and optionally one of its methods. */
+    private static final Pattern REFERENCE = Pattern.compile("`(\\w+(?:Test|IT))(?:\\.(\\w+))?`");
 
     @Test
-    void everyTestThatIsNamedIsThere() throws IOException {
+    void everyNamedTestExists() throws IOException {
         Map<String, String> sources = testSources();
-        List<String> missing = new ArrayList<>();
-        int named = 0;
-        Matcher reference = REFERENCE.matcher(document());
-        while (reference.find()) {
-            named++;
-            String source = sources.getOrDefault(reference.group(1), "");
-            if (!source.contains("void " + reference.group(2) + "(")) {
-                missing.add(reference.group());
-            }
-        }
-        assertThat(missing).isEmpty();
-        assertThat(named).isGreaterThan(100);
+        List<MatchResult> named =
+                references(Files.readString(GUARANTEES) + Files.readString(FAILURE_MODES));
+        assertThat(named).hasSizeGreaterThan(100);
+        assertThat(named.stream().filter(test -> !exists(test, sources)).map(MatchResult::group))
+                .isEmpty();
+    }
+
+    @Test
+    void everyPromiseNamesOneToThreeTests() throws IOException {
+        String page = Files.readString(GUARANTEES);
+        String section =
+                page.substring(
+                        page.indexOf("\n## Promises"), page.indexOf("\n## What is not promised"));
+        List<String> promises =
+                Pattern.compile("\n\n\\*\\*").splitAsStream(section).skip(1).toList();
+        assertThat(promises)
+                .hasSizeGreaterThan(40)
+                .allSatisfy(promise -> assertThat(references(promise)).hasSizeBetween(1, 3));
     }
 
     @Test
     void everyKnownFailureNamesATestOrSaysWhyThereIsNone() throws IOException {
         List<String> failures =
-                document()
-                        .lines()
+                Files.readAllLines(FAILURE_MODES).stream()
                         .dropWhile(line -> !line.startsWith("| failure |"))
                         .skip(2)
                         .takeWhile(line -> line.startsWith("| "))
@@ -53,25 +60,33 @@ class GuaranteesTest {
                         line -> REFERENCE.matcher(line).find() || line.contains("does not apply:"));
     }
 
-    private static String document() throws IOException {
-        return Files.readString(ROOT.resolve("docs/guarantees.md"));
+    private static List<MatchResult> references(String text) {
+        return REFERENCE.matcher(text).results().toList();
+    }
+
+    private static boolean exists(MatchResult test, Map<String, String> sources) {
+        String source = sources.get(test.group(1));
+        String method = test.group(2);
+        return source != null && (method == null || source.contains("void " + method + "("));
     }
 
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            for (Path module : modules.collect(Collectors.toList())) {
-                Path tests = module.resolve("src/test/java");
-                if (Files.isDirectory(tests)) {
-                    addSources(tests, sources);
+        for (Path parent : List.of(ROOT, ROOT.resolve("integrations"))) {
+            try (Stream<Path> modules = Files.list(parent)) {
+                for (Path module : modules.toList()) {
+                    Path tests = module.resolve("src/test/java");
+                    if (Files.isDirectory(tests)) {
+                        addSources(tests, sources);
+                    }
                 }
             }
         }
         return sources;
     }
 
-    private static void addSources(Path folder, Map<String, String> sources) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void addSources(Path directory, Map<String, String> sources) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 String name = file.getFileName().toString().replace(".java", "");
                 sources.merge(name, Files.readString(file), String::concat);
