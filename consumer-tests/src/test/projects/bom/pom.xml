@@ -3,7 +3,7 @@
   <groupId>com.example</groupId>
   <artifactId>bom</artifactId>
   <version>1</version>
-  {{README.md#Use it xml}}
+  {{docs/client.md#Using the BOM xml}}
   <dependencies>
     <dependency>
       <groupId>io.raftlock</groupId>

@@ -3,6 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +19,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Examples of docs/client.md, as they stand there. */
+/** The examples in the client's reference and how-to guides, exactly as they appear there. */
 class ClientPageTest extends ThreadedClient {
-    private static final Path PAGE = Path.of("..", "docs", "client.md");
+    private static final Path DOCS = Path.of("..", "docs");
     private static final Path THIS_FILE =
             Path.of("src/test/java/io/raftlock/client/ClientPageTest.java");
     private static final Path REACTOR =
@@ -279,18 +281,25 @@ class ClientPageTest extends ThreadedClient {
         assertThat(done).containsExactly("load", "store", "print");
     }
 
-    /** From the first example on that the README does not have. */
-    @Test
-    void theExamplesOfThePageAreTested() throws IOException {
+    /** The consumer tests and {@link FencingRecipesTest} run the examples above these headings. */
+    @ParameterizedTest
+    @CsvSource({
+        "client.md, ## Asynchronous code",
+        "client-failures.md, ## Fail fast during an outage",
+        "client-tuning.md, ## Async release",
+        "fencing.md, ## Commit before you release",
+        "leader-election.md, ## Start and stop work with a listener",
+        "lock-types.md, ## Lock sets"
+    })
+    void theExamplesOfAPageAreTested(String name, String firstHeading) throws IOException {
         String code = codeOf(Files.readString(THIS_FILE)) + codeOf(Files.readString(REACTOR));
-        // Another test has the guards.
-        String page = Files.readString(PAGE).replaceAll("(?s)\n## Guards\n.*?\n## ", "\n## ");
+        String page = Files.readString(DOCS.resolve(name));
         List<String> examples =
-                EXAMPLE.matcher(page.substring(page.indexOf("`lock.runAsync(task)`")))
+                EXAMPLE.matcher(page.substring(page.indexOf(firstHeading)))
                         .results()
                         .map(example -> codeOf(example.group(1)))
                         .toList();
-        assertThat(examples).hasSizeGreaterThan(8).allMatch(code::contains);
+        assertThat(examples).isNotEmpty().allMatch(code::contains);
     }
 
     private static String codeOf(String text) {

@@ -30,8 +30,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * The fencing recipes of the README and docs/client.md, as they stand there. Two holders deposit 50
- * and 7 on a balance of 100. The first loses its lock after its read, and writes when the second
+ * The fencing recipes of the README and docs/fencing.md, as they stand there. Two holders deposit
+ * 50 and 7 on a balance of 100. The first loses its lock after its read, and writes when the second
  * has read or is kept from reading.
  */
 class FencingRecipesTest extends ThreadedClient {
@@ -302,9 +302,8 @@ class FencingRecipesTest extends ThreadedClient {
     }
 
     private static String guardsSection() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "client.md"));
-        String section = page.substring(page.indexOf("\n## Guards"));
-        return section.substring(0, section.indexOf("\n## ", 1));
+        String page = Files.readString(Path.of("..", "docs", "fencing.md"));
+        return page.substring(0, page.indexOf("\n## Commit before you release"));
     }
 
     private static List<String> blocks(String language, String page) {

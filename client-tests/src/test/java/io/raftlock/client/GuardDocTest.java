@@ -23,10 +23,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The table guard of docs/client.md with real grants. {@link FencingRecipesTest} runs the recipes.
+ * The table guard of docs/fencing.md with real grants. {@link FencingRecipesTest} runs the recipes.
  */
 class GuardDocTest extends ThreadedClient {
-    private static final Path PAGE = Path.of("..", "docs", "client.md");
+    private static final Path PAGE = Path.of("..", "docs", "fencing.md");
     private static final Pattern CREATE = Pattern.compile("`(CREATE TABLE [^`]+)`");
 
     private final DriverManagerDataSource dataSource =
@@ -99,18 +99,13 @@ class GuardDocTest extends ThreadedClient {
 
     @Test
     void theTableMayComeFromAMigration() throws IOException {
-        MatchResult statement = CREATE.matcher(section()).results().findFirst().orElseThrow();
+        MatchResult statement =
+                CREATE.matcher(Files.readString(PAGE)).results().findFirst().orElseThrow();
         jdbc.execute(statement.group(1));
         TableGuard guard = new TableGuard();
         try (LockGrant grant = client.lock("orders/42").acquire()) {
             pay(guard, grant);
         }
         assertThat(balance()).isEqualTo(101);
-    }
-
-    private static String section() throws IOException {
-        String page = Files.readString(PAGE);
-        String section = page.substring(page.indexOf("\n## Guards"));
-        return section.substring(0, section.indexOf("\n## ", 1));
     }
 }

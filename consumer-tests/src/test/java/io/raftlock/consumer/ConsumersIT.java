@@ -299,8 +299,8 @@ class ConsumersIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "README.md#Use it",
                 "docs/client.md",
+                "docs/client.md#Using the BOM",
                 "docs/embedded.md",
                 "docs/shedlock.md",
                 "docs/spring-boot.md",
@@ -314,6 +314,12 @@ class ConsumersIT {
                         Checkout.codeBlock(page, "xml"));
         assertThat(Checkout.codeBlock(page, "kotlin"))
                 .contains('"' + String.join(":", coordinates) + '"');
+    }
+
+    @Test
+    void theReadmeHasTheSameDependencyAsTheClientPage() {
+        assertThat(Checkout.codeBlock("README.md", "xml"))
+                .isEqualTo(Checkout.codeBlock("docs/client.md", "xml"));
     }
 
     /** Returns a program that will run in a folder of its own, and be stopped after the test. */

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The lines of code in the README's table of locks, as they stand there. */
-class ReadmeTest extends ThreadedClient {
-    private static final Path README = Path.of("..", "README.md");
+/** The one-line examples in the table of docs/lock-types.md, exactly as they appear there. */
+class LockTypesPageTest extends ThreadedClient {
+    private static final Path PAGE = Path.of("..", "docs", "lock-types.md");
     private static final Path THIS_FILE =
-            Path.of("src/test/java/io/raftlock/client/ReadmeTest.java");
+            Path.of("src/test/java/io/raftlock/client/LockTypesPageTest.java");
     private static final Pattern LINE =
             Pattern.compile("(?m)^\\|[^|]+\\| `[^`]*client\\.[^`]+` \\|$");
 
@@ -77,7 +77,7 @@ class ReadmeTest extends ThreadedClient {
     void theTableHasNoOtherLines() throws IOException {
         String code = withoutBlanks(Files.readString(THIS_FILE));
         List<String> lines =
-                LINE.matcher(Files.readString(README))
+                LINE.matcher(Files.readString(PAGE))
                         .results()
                         .map(MatchResult::group)
                         .map(row -> row.substring(row.indexOf('`') + 1, row.lastIndexOf('`')))
