@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Sends the requests of one caller to the leader, and repeats each under its number until it is
@@ -54,13 +55,13 @@ final class Upstream implements LeaderSession.Owner {
         CLEAN_UP
     }
 
-    private static final class Call {
+    private final class Call {
         final Kind kind;
 
         /** Null if it only waits for the session. */
         final @Nullable Numbering numbering;
 
-        final long beganNanos = System.nanoTime();
+        final long beganNanos = clockNanos.getAsLong();
         final CompletableFuture<Response> result = new CompletableFuture<>();
         long number;
         long dueNanos = beganNanos;
@@ -78,6 +79,7 @@ final class Upstream implements LeaderSession.Owner {
         }
     }
 
+    private final LongSupplier clockNanos;
     private final LeaderSession session;
     private final long keepAliveNanos;
     private final Set<Call> calls = new LinkedHashSet<>();
@@ -87,12 +89,17 @@ final class Upstream implements LeaderSession.Owner {
     private final Map<Long, CompletableFuture<Boolean>> waits = new LinkedHashMap<>();
 
     private long lastNumber;
-    private long usedNanos = System.nanoTime();
-    private long keptAliveNanos = usedNanos;
-    private long connectNanos = usedNanos;
-    private long unattachedSinceNanos = usedNanos;
+    private long usedNanos;
+    private long keptAliveNanos;
+    private long connectNanos;
+    private long unattachedSinceNanos;
 
-    Upstream(LeaderSession.Route route, RedisCaller caller) {
+    Upstream(LeaderSession.Route route, RedisCaller caller, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+        usedNanos = clockNanos.getAsLong();
+        keptAliveNanos = usedNanos;
+        connectNanos = usedNanos;
+        unattachedSinceNanos = usedNanos;
         session = new LeaderSession(route, caller, this);
         keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
     }
@@ -198,7 +205,7 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     private void keepAlive() {
-        keptAliveNanos = System.nanoTime();
+        keptAliveNanos = clockNanos.getAsLong();
         // An acquire that the leader has not seen yet would count as gone.
         session.keepAlive(
                 waits.keySet().stream()
@@ -253,7 +260,7 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     private void retry(Call call, String problem) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = clockNanos.getAsLong();
         call.problem = problem;
         call.dueNanos = nowNanos + pauseAfter(nowNanos - call.beganNanos);
     }

@@ -42,7 +42,7 @@ final class Upstreams {
         if (byCaller.size() >= most) {
             evictOne();
         }
-        Upstream added = new Upstream(route, caller);
+        Upstream added = new Upstream(route, caller, System::nanoTime);
         byCaller.put(caller, added);
         if (!isTicking) {
             isTicking = true;

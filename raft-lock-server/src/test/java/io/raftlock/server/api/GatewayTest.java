@@ -13,8 +13,8 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.Follower;
 import io.raftlock.server.gateway.GatewayNode;
-import io.raftlock.server.log.Leadership;
 import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
 
@@ -29,23 +29,6 @@ import java.util.function.Function;
 
 /** How a follower forwards requests to the leader. */
 class GatewayTest {
-
-    private record Follower(String leaderAddress) implements GatewayNode {
-        @Override
-        public Leadership leadership() {
-            return new Leadership("FOLLOWER", 1, false, "n2");
-        }
-
-        @Override
-        public String addressOfOther(String memberId) {
-            return leaderAddress;
-        }
-
-        @Override
-        public ClientPort clientPort() {
-            throw new UnsupportedOperationException();
-        }
-    }
 
     /** Such a leader would keep the wait for good. */
     @Test
