@@ -182,7 +182,7 @@ final class Branch {
                 || ttl.unitMillis() != 1
                 || ttl.addedMillis() < 0
                 || (before != null && hasNewValue(before))) {
-            throw new UnsupportedScript("does more with a TTL than to compare it or add to it");
+            throw new UnsupportedScript("uses a TTL other than by comparing it or adding to it");
         }
         changes[key] = new Change(key, Action.PROLONG, NO_VALUE, ttl.addedMillis());
     }

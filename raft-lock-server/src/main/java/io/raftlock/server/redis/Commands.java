@@ -90,7 +90,10 @@ final class Commands {
             // Clients send a transaction without waiting for the error: none of it may run.
             isInMulti = !command.equals("EXEC") && !command.equals("DISCARD");
             throw new Refusal(
-                    NO_TRANSACTIONS + (isInMulti ? " (all is refused until EXEC or DISCARD)" : ""));
+                    NO_TRANSACTIONS
+                            + (isInMulti
+                                    ? " (all commands are refused until EXEC or DISCARD)"
+                                    : ""));
         }
         if (KeyCalls.isCommand(command)) {
             return transact(Plan.ofCommand(words));

@@ -171,7 +171,7 @@ final class KeyCalls {
         int key = key(1);
         long last = Words.integer(word(3));
         if (Words.integer(word(2)) != 0 || last < 0 || last >= KeyTransaction.MAX_VALUE_BYTES) {
-            throw new UnsupportedScript("reads another part of a value than its start");
+            throw new UnsupportedScript("reads a part of a value other than its prefix");
         }
         Object value = branch.value(key);
         if (value instanceof String text) {

@@ -134,7 +134,7 @@ final class LuaLexer {
         at++;
         while (peek(0) != quote) {
             if (at >= source.length() || peek(0) == '\n' || peek(0) == '\r') {
-                throw new UnsupportedScript("has a string that does not end");
+                throw new UnsupportedScript("has an unterminated string");
             }
             char next = source.charAt(at++);
             text.append(next == '\\' ? escape() : next);
@@ -179,7 +179,7 @@ final class LuaLexer {
         int start = at + closing.length();
         int end = source.indexOf(closing, start);
         if (end < 0) {
-            throw new UnsupportedScript("has a long string or comment that does not end");
+            throw new UnsupportedScript("has an unterminated long string or comment");
         }
         at = end + closing.length();
         String text = source.substring(start, end).replaceAll("\r\n|\n\r|\r", "\n");

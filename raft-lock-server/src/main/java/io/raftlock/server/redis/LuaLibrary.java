@@ -50,17 +50,19 @@ final class LuaLibrary {
         return switch (function.name()) {
             // They are alike, as a command that would fail refuses the whole script.
             case "redis.call", "redis.pcall" -> command(arguments);
-            case "redis.status_reply" -> new Status(false, line(only(arguments)));
-            case "redis.error_reply" -> error(line(only(arguments)));
+            case "redis.status_reply" -> new Status(false, line(only(function, arguments)));
+            case "redis.error_reply" -> error(line(only(function, arguments)));
             case "redis.replicate_commands" -> true;
-            case "tonumber" -> LuaValues.toNumber(only(arguments));
-            case "tostring" -> toText(only(arguments));
-            case "type" -> typeOf(only(arguments));
+            case "tonumber" -> LuaValues.toNumber(only(function, arguments));
+            case "tostring" -> toText(only(function, arguments));
+            case "type" -> typeOf(only(function, arguments));
             case "table.insert" -> insert(arguments);
             case "string.sub" -> substring(arguments);
-            case "math.floor" -> Math.floor(LuaValues.number(only(arguments)));
-            case "math.ceil" -> Math.ceil(LuaValues.number(only(arguments)));
-            default -> throw new UnsupportedScript("calls '%s' there".formatted(function.name()));
+            case "math.floor" -> Math.floor(LuaValues.number(only(function, arguments)));
+            case "math.ceil" -> Math.ceil(LuaValues.number(only(function, arguments)));
+            default ->
+                    throw new UnsupportedScript(
+                            "uses '%s' in an unsupported position".formatted(function.name()));
         };
     }
 
@@ -69,9 +71,9 @@ final class LuaLibrary {
         return new KeyCalls(branch, arguments).run();
     }
 
-    private static Object only(List<Object> arguments) {
+    private static Object only(Member function, List<Object> arguments) {
         if (arguments.size() != 1) {
-            throw wrongArguments();
+            throw wrongArguments(function.name(), "one argument");
         }
         return arguments.get(0);
     }
@@ -112,7 +114,7 @@ final class LuaLibrary {
         } else if (value == NIL) {
             return "nil";
         }
-        throw wrongArguments();
+        throw wrongArguments("type", "a value that is not a function");
     }
 
     private static Object insert(List<Object> arguments) {
@@ -120,24 +122,25 @@ final class LuaLibrary {
             table.set(table.length() + 1L, arguments.get(1));
             return NIL;
         }
-        throw wrongArguments();
+        throw wrongArguments("table.insert", "a list and a value");
     }
 
     private static String substring(List<Object> arguments) {
         if (arguments.size() != 3) {
-            throw wrongArguments();
+            throw wrongArguments("string.sub", "a string and two positive indexes");
         }
         String text = LuaValues.text(arguments.get(0));
         long first = LuaValues.whole(arguments.get(1));
         long last = LuaValues.whole(arguments.get(2));
         if (first < 1 || last < 0 || last > Integer.MAX_VALUE) {
-            throw wrongArguments();
+            throw wrongArguments("string.sub", "a string and two positive indexes");
         }
         int end = (int) Math.min(last, text.length());
         return first > end ? "" : text.substring((int) first - 1, end);
     }
 
-    private static UnsupportedScript wrongArguments() {
-        return new UnsupportedScript("calls a function with other arguments than the usual ones");
+    private static UnsupportedScript wrongArguments(String function, String supported) {
+        return new UnsupportedScript(
+                "calls %s with something other than %s".formatted(function, supported));
     }
 }

@@ -37,7 +37,7 @@ final class LuaOperators {
         if (value instanceof String text) {
             return text.length();
         }
-        throw new UnsupportedScript("takes the length of something else than a list or a string");
+        throw new UnsupportedScript("takes the length of something other than a list or a string");
     }
 
     Object binary(String operator, Object left, Object right) {
@@ -59,7 +59,7 @@ final class LuaOperators {
     private static String concat(String text) {
         if (text.length() > MAX_STRING_BYTES) {
             throw new UnsupportedScript(
-                    "makes a string of more than %d bytes".formatted(MAX_STRING_BYTES));
+                    "builds a string of more than %d bytes".formatted(MAX_STRING_BYTES));
         }
         return text;
     }
@@ -126,7 +126,8 @@ final class LuaOperators {
         if (left instanceof Double bound && right instanceof Ttl ttl) {
             return !isBelow(ttl, Math.floor(bound) + 1);
         }
-        throw new UnsupportedScript("orders something else than a number and a number or a TTL");
+        throw new UnsupportedScript(
+                "uses < or > on something other than two numbers, or a number and a TTL");
     }
 
     private boolean isBelow(Ttl ttl, double bound) {

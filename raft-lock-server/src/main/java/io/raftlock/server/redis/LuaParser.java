@@ -164,7 +164,7 @@ final class LuaParser {
         expect("in");
         String iterator = name();
         if (!iterator.equals("ipairs") && !iterator.equals("pairs")) {
-            throw new UnsupportedScript("loops with something else than ipairs or pairs");
+            throw new UnsupportedScript("loops with something other than ipairs or pairs");
         }
         expect("(");
         Expression list = expression(0);
@@ -226,7 +226,7 @@ final class LuaParser {
         if (peek().kind() == Kind.NAME && tokens.get(at + 1).equals(new Token(Kind.SYMBOL, "="))) {
             String field = name();
             if (!field.equals("ok") && !field.equals("err")) {
-                throw new UnsupportedScript("has a table with another field than ok or err");
+                throw new UnsupportedScript("has a table with a field other than ok or err");
             }
             expect("=");
             Expression line = expression(0);

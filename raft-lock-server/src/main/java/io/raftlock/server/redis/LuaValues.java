@@ -50,7 +50,7 @@ final class LuaValues {
 
         void set(long key, Object value) {
             if (value == NIL || key < 1 || key > length() + 1) {
-                throw new UnsupportedScript("makes a table that is not a list without gaps");
+                throw new UnsupportedScript("builds a table that has gaps or is not a list");
             }
             if (key > length()) {
                 elements.add(value);
@@ -117,7 +117,7 @@ final class LuaValues {
         }
         throw new UnsupportedScript(
                 value instanceof Ttl
-                        ? "does more with a TTL than to compare it or add to it"
+                        ? "uses a TTL other than by comparing it or adding to it"
                         : "computes with something that is not a number");
     }
 
@@ -139,7 +139,7 @@ final class LuaValues {
         }
         throw new UnsupportedScript(
                 value == NIL
-                        ? "uses nil as a string, perhaps for lack of a key or an argument"
+                        ? "uses nil as a string, perhaps because a key or an argument is missing"
                         : "uses something as a string that is not one of its arguments or constants");
     }
 }

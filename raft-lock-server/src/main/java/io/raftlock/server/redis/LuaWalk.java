@@ -232,7 +232,7 @@ final class LuaWalk {
         if (of instanceof Member member && key instanceof String field) {
             return new Member(member.name() + "." + field);
         }
-        throw new UnsupportedScript("indexes something else than a list or a reply");
+        throw new UnsupportedScript("indexes something other than a list or a reply");
     }
 
     private Object binary(Lua.Binary binary) {
@@ -263,7 +263,7 @@ final class LuaWalk {
         if (value instanceof Table table) {
             return table;
         }
-        throw new UnsupportedScript("uses something as a list that is none");
+        throw new UnsupportedScript("uses something as a list that is not one");
     }
 
     private void descend() {

@@ -50,7 +50,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                             .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS));
     private static final Reply TOO_MANY =
             new Reply.Failure(
-                    "ERR too many commands wait for their replies, so this one was not run: keep pipelines below %d commands"
+                    "ERR too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands"
                             .formatted(Backlog.MAX_COMMANDS_PER_CONNECTION));
 
     /** A command, or a row of commands that have no room in the backlog. */

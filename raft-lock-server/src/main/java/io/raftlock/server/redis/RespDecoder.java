@@ -102,7 +102,7 @@ final class RespDecoder extends ByteToMessageDecoder {
             words.add(in.readCharSequence((int) wordBytes, StandardCharsets.ISO_8859_1).toString());
         }
         if (in.readByte() != '\r' || in.readByte() != '\n') {
-            throw broken("a bulk string is longer than it says");
+            throw broken("a bulk string is longer than its declared length");
         }
         wordBytes = NO_LENGTH;
         if (--wordsLeft == 0) {

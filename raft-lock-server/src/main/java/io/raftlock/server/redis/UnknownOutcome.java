@@ -5,6 +5,6 @@ final class UnknownOutcome extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     UnknownOutcome() {
-        super("the leader has not said whether a command took effect", null, false, false);
+        super("the leader did not report whether a command took effect", null, false, false);
     }
 }

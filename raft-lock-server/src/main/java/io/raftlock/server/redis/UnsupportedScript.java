@@ -11,7 +11,7 @@ final class UnsupportedScript extends Refusal {
         super(
                 "ERR unsupported script: it "
                         + why
-                        + "; raft-lock runs only scripts that take, compare, extend or delete locks"
+                        + "; raft-lock runs only scripts that acquire, compare, extend or delete locks"
                         + " (see docs/redis.md)");
     }
 }

@@ -27,7 +27,8 @@ import java.util.function.LongSupplier;
  * UnknownOutcome}.
  */
 final class Upstream implements LeaderSession.Owner {
-    static final String NO_LEADER = "this node reaches no leader: try again, or at another node";
+    static final String NO_LEADER =
+            "this node cannot reach a leader: try again, or use another node";
 
     /** For how long a request is held. Less than the 5 s after which common clients give up. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -227,7 +228,7 @@ final class Upstream implements LeaderSession.Owner {
         }
         if (call.number == 0) {
             if (lastNumber - answeredUpTo() >= MAX_NUMBERS) {
-                call.problem = "too many commands of this host wait for the leader";
+                call.problem = "too many commands from this host are waiting for the leader";
                 return;
             }
             call.number = ++lastNumber;

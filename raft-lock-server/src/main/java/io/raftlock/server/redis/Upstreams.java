@@ -61,7 +61,7 @@ final class Upstreams {
             }
         }
         throw new Refusal(
-                "TRYAGAIN this node serves too many hosts and users at once: try again, or at another node");
+                "TRYAGAIN this node serves too many hosts and users at once: try again, or use another node");
     }
 
     private void tick() {

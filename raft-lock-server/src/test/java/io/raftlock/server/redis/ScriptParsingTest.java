@@ -81,7 +81,7 @@ class ScriptParsingTest {
                     local t = {} t[1] = t return t                                    | too large
                     x = 1                                                             | global
                     return os.time()                                                  | 'os'
-                    return 'open                                                      | does not end
+                    return 'open                                                      | unterminated
                     """)
     void anythingElseIsRefused(String script, String why) {
         assertThatExceptionOfType(Refusal.class)
