@@ -281,7 +281,13 @@ public final class RaftLockServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        stop(() -> group.stop(LOG_STOP_LIMIT));
+        stop(
+                () -> {
+                    if (redis != null) {
+                        redis.drainAndClose();
+                    }
+                    group.stop(LOG_STOP_LIMIT);
+                });
     }
 
     /**

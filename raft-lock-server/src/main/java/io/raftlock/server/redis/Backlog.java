@@ -1,42 +1,61 @@
 package io.raftlock.server.redis;
 
-/** Bounds the commands of all connections that wait for their replies. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the commands of all connections that wait for their replies. Bytes are those of the heap.
+ */
 final class Backlog {
     static final int MAX_COMMANDS_PER_CONNECTION = 4_096;
-    static final int MAX_BYTES_PER_CONNECTION = 4 << 20;
-
+    private static final int MAX_BYTES_PER_CONNECTION = 4 << 20;
     private static final int MAX_BYTES = 16 << 20;
 
-    /** So many always pass, so that a full backlog refuses only long pipelines. */
-    private static final int SHORT_PIPELINE = 4;
+    /**
+     * A connection may always use this much, so that a full backlog refuses only long pipelines.
+     */
+    private static final int RESERVED_BYTES = 64 << 10;
 
     /** The objects of a command, and of each of its words. */
     private static final int COMMAND_BYTES = 256;
 
     private static final int WORD_BYTES = 48;
 
+    private static final Reply CONNECTION_FULL =
+            new Reply.Failure(
+                    "ERR too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands and %d MiB"
+                            .formatted(
+                                    MAX_COMMANDS_PER_CONNECTION, MAX_BYTES_PER_CONNECTION >> 20));
+    private static final Reply NODE_FULL =
+            new Reply.Failure(
+                    "TRYAGAIN the pipelines of all clients together exceed this node's limit, so this command was not run: try again, with pipelines of up to 100 commands");
+
     private long totalBytes;
+
+    static int sizeOf(RespDecoder.Command command) {
+        return COMMAND_BYTES + command.words().size() * WORD_BYTES + command.bytes();
+    }
 
     /** The share of one connection. */
     final class Share {
         private int commands;
         private int bytes;
 
-        /** Counts a command and returns its size, or returns 0 if there is no room for it. */
-        int add(RespDecoder.Command command) {
-            int size = COMMAND_BYTES + command.words().size() * WORD_BYTES + command.bytes();
+        /** Counts a command and returns null, or returns the error if there is no room for it. */
+        @Nullable Reply add(int size) {
             if (commands >= MAX_COMMANDS_PER_CONNECTION
-                    || bytes + size > MAX_BYTES_PER_CONNECTION
-                    || (commands >= SHORT_PIPELINE && totalBytes + size > MAX_BYTES)) {
-                return 0;
+                    || bytes + size > MAX_BYTES_PER_CONNECTION) {
+                return CONNECTION_FULL;
+            }
+            if (bytes + size > RESERVED_BYTES && totalBytes + size > MAX_BYTES) {
+                return NODE_FULL;
             }
             commands++;
             bytes += size;
             totalBytes += size;
-            return size;
+            return null;
         }
 
-        /** Takes back what {@link #add} has returned. */
+        /** Takes back a command that was added; size 0 stands for none. */
         void remove(int size) {
             commands -= size == 0 ? 0 : 1;
             bytes -= size;

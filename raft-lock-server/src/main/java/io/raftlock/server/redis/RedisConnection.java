@@ -48,10 +48,6 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             new Reply.Failure(
                     "ERR a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
                             .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS));
-    private static final Reply TOO_MANY =
-            new Reply.Failure(
-                    "ERR too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands"
-                            .formatted(Backlog.MAX_COMMANDS_PER_CONNECTION));
 
     /** A command, or a row of commands that have no room in the backlog. */
     private static final class Slot {
@@ -101,21 +97,24 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (isEnding) {
             return;
         }
-        int size = backlog.add(command);
+        int size = Backlog.sizeOf(command);
+        Reply noRoom = backlog.add(size);
+        if (noRoom == null) {
+            Slot slot = new Slot(command, size);
+            unanswered.add(slot);
+            unbegun.add(slot);
+            return;
+        }
         Slot last = unanswered.peekLast();
-        if (size == 0 && last != null && last.command == null) {
+        if (last != null && last.command == null) {
             last.count++;
             if (last.count > MAX_REFUSED) {
                 channel.config().setAutoRead(false);
             }
-            return;
-        }
-        Slot slot = new Slot(size == 0 ? null : command, size);
-        unanswered.add(slot);
-        if (size == 0) {
-            slot.reply = TOO_MANY;
         } else {
-            unbegun.add(slot);
+            Slot refused = new Slot(null, 0);
+            refused.reply = noRoom;
+            unanswered.add(refused);
         }
     }
 

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The port for Redis clients. One thread owns all that is behind it. */
 public final class RedisListener implements AutoCloseable {
@@ -117,6 +119,17 @@ public final class RedisListener implements AutoCloseable {
                         new RespDecoder(),
                         new Backpressure(RedisConnection.CLOSED),
                         connection);
+    }
+
+    /**
+     * Finishes the commands in flight and takes all waits out of their queues, within a second, and
+     * then closes. This needs the leader, so call it while the node still follows or leads.
+     */
+    public void drainAndClose() {
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        loops.execute(() -> shared.upstreams().drain(drained));
+        drained.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
+        close();
     }
 
     /** Closes the port and all connections, and ends their waits. Keys stay. */

@@ -162,6 +162,11 @@ final class Upstream implements LeaderSession.Owner {
         session.abandon();
     }
 
+    /** Fails all waits, whose owners then cancel them. */
+    void failWaits(Refusal why) {
+        List.copyOf(waits.values()).forEach(wait -> wait.completeExceptionally(why));
+    }
+
     /** Whether it has nothing to do. */
     boolean isIdle() {
         return calls.isEmpty() && waits.isEmpty();

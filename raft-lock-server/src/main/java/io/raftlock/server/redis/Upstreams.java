@@ -22,6 +22,7 @@ final class Upstreams {
     private final Map<RedisCaller, Upstream> byCaller = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean isTicking;
+    private boolean isDraining;
 
     Upstreams(EventLoop loop, LeaderSession.Route route, int most) {
         this.loop = loop;
@@ -32,9 +33,12 @@ final class Upstreams {
     /**
      * Returns the caller's upstream, for use at once.
      *
-     * @throws Refusal if there is no room for another one
+     * @throws Refusal if there is no room for another one, or the node is stopping
      */
     Upstream of(RedisCaller caller) {
+        if (isDraining) {
+            throw stopping();
+        }
         Upstream known = byCaller.get(caller);
         if (known != null) {
             return known;
@@ -80,6 +84,23 @@ final class Upstreams {
                 Future<?> unused = schedule(this::tick, TICK_MILLIS);
             }
         }
+    }
+
+    /**
+     * Refuses new commands, cancels all waits, and completes the future when no request is left.
+     */
+    void drain(CompletableFuture<Void> drained) {
+        isDraining = true;
+        List.copyOf(byCaller.values()).forEach(upstream -> upstream.failWaits(stopping()));
+        if (byCaller.values().stream().allMatch(Upstream::isIdle)) {
+            drained.complete(null);
+        } else if (!drained.isDone()) {
+            Future<?> unused = schedule(() -> drain(drained), TICK_MILLIS);
+        }
+    }
+
+    private static Refusal stopping() {
+        return new Refusal("TRYAGAIN this node is stopping: use another node");
     }
 
     /** Ends all sessions, so that their waits do not stay in the queues until they expire. */

@@ -86,6 +86,11 @@ final class RedisCluster implements AutoCloseable {
         running.remove(node).abort();
     }
 
+    /** Stops a node as SIGTERM does. */
+    void stop(int node) {
+        running.remove(node).close();
+    }
+
     /** Starts the nodes that were stopped, and waits until all serve. */
     void heal() {
         for (int node = 0; node < files.size(); node++) {

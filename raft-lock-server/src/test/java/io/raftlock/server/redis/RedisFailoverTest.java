@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -55,6 +57,29 @@ class RedisFailoverTest {
             }
             assertThat(redis.run("DELEX held IFEQ v")).isEqualTo(1L);
             assertThat((Long) ((List<?>) waiter.read()).get(0)).isGreaterThan(token);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatStopsTakesItsWaitsOutOfTheQueue(boolean isLeader) throws IOException {
+        int stopping = isLeader ? cluster.leader() : cluster.follower(1);
+        try (RespClient holder = cluster.connect(cluster.follower(2));
+                RespClient waiter = cluster.connect(stopping);
+                RaftLockClient java = cluster.javaClient()) {
+            assertThat(holder.run("SET job v NX PX 600000")).isEqualTo("+OK");
+            waiter.send("RAFTLOCK.ACQUIRE job next 600000 600000");
+            Await.until(
+                    "it waits",
+                    Patience.LONG,
+                    () -> java.describe("job").orElseThrow().waiters() == 1);
+
+            cluster.stop(stopping);
+
+            assertThat(waiter.read())
+                    .isEqualTo("-TRYAGAIN this node is stopping: use another node");
+            assertThat(holder.run("DELEX job IFEQ v")).isEqualTo(1L);
+            assertThat(holder.run("SET job v NX PX 600000")).isEqualTo("+OK");
         }
     }
 
