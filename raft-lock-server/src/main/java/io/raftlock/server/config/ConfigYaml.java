@@ -151,6 +151,11 @@ final class ConfigYaml {
 
     private static String expectedKeys(UnrecognizedPropertyException unknown) {
         Collection<Object> known = unknown.getKnownPropertyIds();
+        String[] parts = unknown.getPropertyName().split("\\.", 2);
+        if (parts.length == 2 && known != null && known.contains(parts[0])) {
+            return ", expected nested keys: write \"%s: {%s: VALUE}\""
+                    .formatted(parts[0], parts[1]);
+        }
         return known == null
                 ? ""
                 : known.stream()

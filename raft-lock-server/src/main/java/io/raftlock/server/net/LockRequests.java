@@ -29,6 +29,11 @@ import java.util.function.Function;
  * verdicts on the apply thread.
  */
 final class LockRequests {
+    private static final Response.Refused RIGHT_REVOKED =
+            new Response.Refused(
+                    ErrorCode.DENIED,
+                    "the user lost the right to acquire the lock while waiting for it: ask an administrator to grant it again");
+
     private final ReplicatedLog log;
     private final CommonFormat format;
     private final Permissions permissions;
@@ -284,7 +289,11 @@ final class LockRequests {
     /** Returns the push for a waiter that will not get its lock. */
     Response refused(Notice.WaiterRefused refused) {
         times.waitEnded(refused.session(), refused.number(), false);
-        return new Response.WaitRefused(refused.number(), Answers.refused(refused.why()));
+        return new Response.WaitRefused(
+                refused.number(),
+                refused.why().code() == ErrorCode.DENIED
+                        ? RIGHT_REVOKED
+                        : Answers.refused(refused.why()));
     }
 
     /** Outcomes do not have them, as they are handed out when the entry ends. */

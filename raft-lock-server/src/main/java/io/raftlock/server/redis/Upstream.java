@@ -33,6 +33,11 @@ final class Upstream implements LeaderSession.Owner {
     /** For how long a request is held. Less than the 5 s after which common clients give up. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    /**
+     * Added for an attempt in flight, whose response may turn an unknown outcome into a known one.
+     */
+    private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final int MAX_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -185,7 +190,8 @@ final class Upstream implements LeaderSession.Owner {
             keepAlive();
         }
         for (Call call : List.copyOf(calls)) {
-            if (nowNanos - call.beganNanos > PATIENCE_NANOS && call.kind != Kind.CLEAN_UP) {
+            long limitNanos = PATIENCE_NANOS + (call.isOut ? LAST_ATTEMPT_NANOS : 0);
+            if (nowNanos - call.beganNanos > limitNanos && call.kind != Kind.CLEAN_UP) {
                 String why = call.problem.isEmpty() ? session.problem() : call.problem;
                 giveUp(call, new Refusal("TRYAGAIN " + why));
             } else if (nowNanos - call.dueNanos >= 0) {

@@ -218,6 +218,7 @@ class ConfigLoaderTest {
                     node-id: n1              | nodeid: n1                   | :1: nodeid: unknown key, expected one of admin-address, admin-secret, api-address, api-hosts, bootstrap, client-address, cluster, data-dir, insecure, limits, log-level, members, node-id, raft-address, redis, redis-address, session, snapshot, tls
                     min-ttl: 500ms           | ttl: 500ms                   | :11: session.ttl: unknown key, expected one of max-ttl, min-ttl
                     '{id: n2,'               | '{name: x, id: n2,'          | :8: members[1].name: unknown key, expected one of client, id, raft
+                    cluster: test            | 'redis.max-ttl: 30s'         | :2: redis.max-ttl: unknown key, expected nested keys: write "redis: {max-ttl: VALUE}"
                     cluster: test            | node-id: n2                  | :2: Duplicate field 'node-id'
                     node-id: n1              | cluster2: 1                  | unknown key
                     node-id: n1              | 'node-id:'                   | :1: node-id: missing, expected the id of one of the members

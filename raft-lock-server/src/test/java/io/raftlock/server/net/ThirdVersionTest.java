@@ -108,6 +108,21 @@ class ThirdVersionTest {
     }
 
     @Test
+    void aWaiterIsToldThatItsRightWasRevoked() {
+        Right everything = new Right(Right.Action.ACQUIRE, "");
+        Client holder = leader.open(userWith(everything));
+        Client waiter = leader.open(3);
+        holder.acquire(1, "a", LockMode.MUTEX);
+        waiter.acquire(1, "a", LockMode.MUTEX);
+
+        leader.log.apply(new Command.ChangeUser(new UserChange.Revoke("anyone", everything)));
+
+        Response.Refused why = ((Response.WaitRefused) waiter.line().push()).why();
+        assertThat(why.code()).isEqualTo(ErrorCode.DENIED);
+        assertThat(why.message()).contains("lost the right to acquire");
+    }
+
+    @Test
     void olderVersionsPageThroughTheQuotasThatTheyKnow() {
         Quota latches = new Quota(Quota.Scope.CLIENT, "a", Quota.Resource.LATCHES, 1);
         Quota locks = new Quota(Quota.Scope.CLIENT, "b", Quota.Resource.LOCKS, 1);

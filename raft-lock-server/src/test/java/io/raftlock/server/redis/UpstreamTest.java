@@ -100,6 +100,23 @@ class UpstreamTest {
     }
 
     @Test
+    void aRetryThatIsInFlightAtTheDeadlineDoesNotMakeTheOutcomeUnknown() {
+        responses = List.of(BUSY);
+        CompletableFuture<KeyResult> outcome = onLoop(() -> upstream.transact(WRITE));
+        awaitResponses();
+
+        nowNanos.set(Upstream.PATIENCE_NANOS);
+        onLoop(() -> upstream.tick(nowNanos.get()) && upstream.tick(nowNanos.incrementAndGet()));
+        awaitResponses();
+        onLoop(() -> upstream.tick(nowNanos.get()));
+
+        assertThat(attempts).hasSize(2);
+        assertThatThrownBy(() -> outcome.getNow(RESULT))
+                .cause()
+                .hasMessage("TRYAGAIN too many requests");
+    }
+
+    @Test
     void aReadWithoutAResultIsRefused() {
         assertThatThrownBy(outcomeOf(READ, UNKNOWN)::join)
                 .cause()

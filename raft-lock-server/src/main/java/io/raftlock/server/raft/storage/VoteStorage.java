@@ -51,6 +51,7 @@ public final class VoteStorage implements RaftMetaStorage {
     private final Failures failures;
     private @Nullable NodeImpl node;
     private @Nullable VoteFile file;
+    private volatile boolean isShutDown;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
 
@@ -116,6 +117,11 @@ public final class VoteStorage implements RaftMetaStorage {
 
     @Override
     public void shutdown() {
+        isShutDown = true;
+        closeFile();
+    }
+
+    void closeFile() {
         if (file != null) {
             try {
                 file.close();
@@ -153,7 +159,11 @@ public final class VoteStorage implements RaftMetaStorage {
             Objects.requireNonNull(file, "not open").save(new Vote(term, peer.toString()));
             return true;
         } catch (IOException failure) {
-            report(failure);
+            // An election can race the shutdown. The engine casts no vote then, and the disk is not
+            // at fault.
+            if (!isShutDown) {
+                report(failure);
+            }
             return false;
         }
     }

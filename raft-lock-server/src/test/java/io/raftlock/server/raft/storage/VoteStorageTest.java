@@ -72,10 +72,19 @@ class VoteStorageTest {
     }
 
     @Test
-    void ifAVoteCannotBeSavedTheNodeStopsWithoutVoting() {
+    void aVoteAfterTheShutdownFailsWithoutBlamingTheDisk() {
         VoteStorage storage = storage(false);
         init(storage);
         storage.shutdown();
+        assertThat(storage.setTermAndVotedFor(3, PEER)).isFalse();
+        assertThat(failures.haveOccurred()).isFalse();
+    }
+
+    @Test
+    void ifAVoteCannotBeSavedTheNodeStopsWithoutVoting() {
+        VoteStorage storage = storage(false);
+        init(storage);
+        storage.closeFile();
         assertThat(storage.setTermAndVotedFor(3, PEER)).isFalse();
         assertThat(failures.haveOccurred()).isTrue();
         assertThat(failures.startFailed().what()).contains("the node's vote", "cannot be written");
