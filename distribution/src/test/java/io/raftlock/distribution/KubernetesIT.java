@@ -175,7 +175,7 @@ class KubernetesIT {
     @Test
     void thePlainManifestFormsAClusterOnlyOnceAndItsPodsStopInOrder() throws IOException {
         kubelet.start();
-        shell.run(install("Without Helm"));
+        shell.run(procedure("Without Helm"));
 
         String api = "http://" + kubelet.address(PODS[0]) + ":7601/v1/cluster";
         shell.run("curl -fsS -H 'Host: raft-lock-api.%s' %s".formatted(kubelet.namespace(), api));
@@ -244,7 +244,7 @@ class KubernetesIT {
     @Test
     void theProceduresKeepOneHolderAndRisingTokens() throws IOException {
         kubelet.start();
-        shell.run(install("With Helm"));
+        shell.run(procedure("With Helm"));
         String secret = shell.run(SECRET);
         Holder first = hold();
 
@@ -335,11 +335,7 @@ class KubernetesIT {
         return "'" + Path.of("src/test/resources", name).toAbsolutePath() + "'";
     }
 
-    private static String install(String title) throws IOException {
-        return Section.onPage("kubernetes.md", "Install", title).script();
-    }
-
     private static String procedure(String title) throws IOException {
-        return Section.onPage("kubernetes.md", "Procedures", title).script();
+        return Section.of("kubernetes.md", title).script();
     }
 }

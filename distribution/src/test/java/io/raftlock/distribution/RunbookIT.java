@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,14 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Runs the page's blocks in the unpacked archive as they stand, but for the loopback address. */
+/** Runs the blocks of the how-to pages in the unpacked archive, on another loopback address. */
 class RunbookIT {
     private final String host = Unpacked.ownNetwork() + 1;
     private Unpacked archive;
-
-    static List<Section> sections() throws IOException {
-        return Section.of("Runbook");
-    }
 
     @BeforeEach
     void unpack(@TempDir Path folder) throws IOException {
@@ -40,7 +36,11 @@ class RunbookIT {
         Unpacked.assumeInstalled("curl", "jq");
 
         String output =
-                run(String.join("", Section.of("Try it").stream().map(Section::script).toList()));
+                run(
+                        Section.of("install.md", "Start a trial cluster").script()
+                                + Section.of("install.md", "Acquire a lock").script()
+                                + Section.of("install.md", "Release the lock of a hung job")
+                                        .script());
 
         assertThat(output)
                 .contains(
@@ -66,15 +66,28 @@ class RunbookIT {
     }
 
     @ParameterizedTest
-    @MethodSource("sections")
-    void aBlockDoesWhatItsSectionSays(Section section) {
+    @ValueSource(strings = {"upgrade.md", "members.md", "backup.md", "runbook.md"})
+    void aPageCanBeFollowedFromTopToBottomAndUndone(String page) throws IOException {
+        List<Section> sections = Section.of(page);
+        assertThat(sections).isNotEmpty();
         run("bin/cluster start");
-        run(section.script());
 
+        for (Section section : sections) {
+            run(section.script());
+            assertAllAnswer(section.title().contains("five") ? 5 : 3, section);
+        }
+
+        Section reset = Section.of("install.md", "Stop or reset the trial cluster");
+        run(reset.script());
+        assertAllAnswer(3, reset);
+    }
+
+    private void assertAllAnswer(int members, Section after) {
         String status =
                 "for file in config/node*.yaml; do bin/raft-lock status --config $file && exit; done";
-        String members = section.title().contains("five") ? "5" : "3";
-        assertThat(run(status)).contains("%s of %s nodes answer".formatted(members, members));
+        assertThat(run(status))
+                .as("after \"%s\"", after)
+                .contains("%d of %d nodes answer".formatted(members, members));
     }
 
     private String run(String script) {

@@ -11,29 +11,16 @@ import java.util.stream.Stream;
 record Section(String title, List<String> blocks) {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
-    /** Returns the sections that have blocks, of a chapter of the page on operations. */
-    static List<Section> of(String chapter) throws IOException {
-        return onPage("operations.md", chapter);
-    }
-
-    private static List<Section> onPage(String name, String chapter) throws IOException {
-        String page = Files.readString(Path.of("../docs", name));
-        int start = page.indexOf("\n## " + chapter);
-        return Stream.of(page.substring(start, page.indexOf("\n## ", start + 1)).split("\n### "))
+    /** Returns the sections of a page that have blocks. Each ends at the next heading. */
+    static List<Section> of(String page) throws IOException {
+        return Stream.of(Files.readString(Path.of("../docs", page)).split("\n#{2,3} "))
                 .map(text -> new Section(text.lines().findFirst().orElse(""), blocks(text)))
                 .filter(section -> !section.blocks().isEmpty())
                 .toList();
     }
 
-    static Section of(String chapter, String title) throws IOException {
-        return onPage("operations.md", chapter, title);
-    }
-
-    static Section onPage(String name, String chapter, String title) throws IOException {
-        return onPage(name, chapter).stream()
-                .filter(each -> each.title.equals(title))
-                .findFirst()
-                .orElseThrow();
+    static Section of(String page, String title) throws IOException {
+        return of(page).stream().filter(each -> each.title.equals(title)).findFirst().orElseThrow();
     }
 
     private static List<String> blocks(String text) {

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarFile;
 
-/** Installs the service as the page says, on a machine that is thrown away: see machine.sh. */
+/**
+ * Installs the service as docs/install.md says, on a machine that is thrown away: see machine.sh.
+ */
 class ServiceIT {
     private static final List<String> NAMESPACES =
             List.of("unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child");
@@ -69,7 +71,7 @@ class ServiceIT {
                 onMachine(
                         INSTALL
                                 + "secret=long-enough\n"
-                                + Section.of("Run a cluster", "As a service").script()
+                                + Section.of("install.md", "As a service").script()
                                 + """
                 timeout 60 sh -c 'until grep "the log level is debug" /run/n1.log; do sleep 0.2; done'
                 """
@@ -95,7 +97,7 @@ class ServiceIT {
     void theUnitIsValidAndGivesUpOnAWrongConfiguration() throws IOException {
         String output =
                 onMachine(
-                        Section.of("Run a cluster", "Without the Debian package").script()
+                        Section.of("install.md", "Without the Debian package").script()
                                 + """
                 unit=/etc/systemd/system/raft-lock.service
                 systemd-analyze verify $unit 2>&1 | sed -n /raft-lock/p | diff /dev/null -
