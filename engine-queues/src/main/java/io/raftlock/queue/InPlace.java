@@ -25,9 +25,9 @@ public final class InPlace {
     }
 
     /**
-     * Runs the call, then setHandled the events that it has published to idle queues, and those
-     * that their handlers publish in turn. Queues whose events only their own threads may handle
-     * are not affected. A nested call leaves the events to the outer one.
+     * Runs the call, then handles the events that it has published to idle queues, and those that
+     * their handlers publish in turn. Queues whose events only their own threads may handle are not
+     * affected. A nested call leaves the events to the outer one.
      */
     public static void run(Runnable call) {
         InPlace mine = ofThread();
@@ -56,7 +56,7 @@ public final class InPlace {
         }
     }
 
-    /** Returns whether this thread takeTurn the turn of the queue, which was idle. */
+    /** Returns whether this thread takes the turn of the queue, which was idle. */
     boolean takeTurn(EventQueue<?> queue) {
         if (isInCall) {
             turns.add(queue);
