@@ -103,7 +103,7 @@ class FullDiskIT {
                 .asString()
                 .contains(node.spec().dataDir().toString())
                 .contains("cannot be written")
-                .contains("make room");
+                .contains("free up space");
     }
 
     private static long sizeOfLog(NodeProcess node) {

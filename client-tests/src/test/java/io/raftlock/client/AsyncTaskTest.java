@@ -76,7 +76,8 @@ class AsyncTaskTest extends SimulatedClient {
 
         CompletableFuture<String> none = lock.runAsync(() -> null);
         loop.advance(ROUND_TRIP.multipliedBy(2));
-        assertThat(failureOf(none)).hasMessage("the task returned no stage");
+        assertThat(failureOf(none))
+                .hasMessage("the task returned null instead of a CompletionStage");
         assertFree("after a task without a stage");
     }
 

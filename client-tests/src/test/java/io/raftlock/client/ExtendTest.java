@@ -220,7 +220,7 @@ class ExtendTest extends SimulatedClient {
         for (Duration wrong : List.of(Duration.ZERO, Duration.ofDays(4_000))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> grant.extend(wrong))
-                    .withMessageStartingWith("the time of an extension");
+                    .withMessageStartingWith("the duration of an extension");
         }
     }
 }

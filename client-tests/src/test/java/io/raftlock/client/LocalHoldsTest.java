@@ -46,7 +46,7 @@ class LocalHoldsTest extends SimulatedClient {
             assertThat(a.call(lock::holdCount)).isEqualTo(2);
             assertThatThrownBy(() -> a.call(lock::fencingToken))
                     .hasCauseInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("held within this client alone");
+                    .hasMessageContaining("held only within this client");
             FutureTask<Void> second = startLocking(b);
             a.run(lock::unlock);
             assertThat(second).isNotDone();

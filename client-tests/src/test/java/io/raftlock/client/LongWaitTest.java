@@ -31,8 +31,8 @@ class LongWaitTest extends SimulatedClient {
                 .singleElement()
                 .asString()
                 .matches(
-                        "still waiting for the lock \"k\" after 3[01] s, at place 2 of 2; held for"
-                                + " 3[01] s by \"stranger\" on host, pid 1");
+                        "still waiting for the lock \"k\" after 3[01] s, at place"
+                                + " 2 of 2; held for 3[01] s by \"stranger\" on host, pid 1");
         loop.advance(THRESHOLD.multipliedBy(3));
         assertThat(log.lines()).hasSize(1);
     }

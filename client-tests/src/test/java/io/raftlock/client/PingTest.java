@@ -73,6 +73,6 @@ class PingTest extends ThreadedClient {
     void aPingNeedsTime() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> client.ping(Duration.ZERO))
-                .withMessage("timeout must be more than zero, but was 0 s");
+                .withMessage("timeout must be positive, but was 0 s");
     }
 }

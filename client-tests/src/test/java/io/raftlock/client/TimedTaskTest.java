@@ -34,7 +34,7 @@ class TimedTaskTest extends ThreadedClient {
                 lock.tryAcquireAsync(ENOUGH_TO_QUEUE, FAILING);
         assertThatThrownBy(() -> lock.run(ENOUGH_TO_QUEUE, () -> fail("ran")))
                 .isInstanceOf(TimeoutException.class)
-                .hasMessage("the lock \"k\" was still taken after 2 s");
+                .hasMessage("the lock \"k\" was still held by another owner after 2 s");
         assertThat(async.get()).isEmpty();
     }
 

@@ -35,7 +35,7 @@ final class Arguments {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > ProtocolLimits.MAX_METADATA_BYTES) {
             throw new IllegalArgumentException(
-                    "%s may have at most %d bytes of UTF-8, but this text has %d"
+                    "%s must be at most %d bytes of UTF-8, but this text has %d"
                             .formatted(what, ProtocolLimits.MAX_METADATA_BYTES, bytes));
         }
         return text;

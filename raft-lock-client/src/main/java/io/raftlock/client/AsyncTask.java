@@ -47,7 +47,9 @@ final class AsyncTask<T extends @Nullable Object> {
     private void run(LockGrant grant) {
         try {
             CompletionStage<T> stage =
-                    Objects.requireNonNull(body.apply(grant), "the task returned no stage");
+                    Objects.requireNonNull(
+                            body.apply(grant),
+                            "the task returned null instead of a CompletionStage");
             CompletionStage<T> unused =
                     stage.whenComplete((value, thrown) -> ended(grant, value, causeOf(thrown)));
         } catch (Throwable thrown) {

@@ -18,7 +18,7 @@ public record Credentials(String user, String secret) {
         secret = Objects.requireNonNull(secret, "secret").strip();
         if (user.isEmpty() || secret.isEmpty()) {
             throw new IllegalArgumentException(
-                    "credentials need the name of a user and its secret, but the %s is empty"
+                    "credentials need a user name and a secret, but the %s is empty"
                             .formatted(user.isEmpty() ? "name" : "secret"));
         }
     }

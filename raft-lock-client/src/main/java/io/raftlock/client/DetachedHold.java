@@ -65,10 +65,11 @@ public final class DetachedHold {
                         new FencingToken(Long.parseLong(parts[0])),
                         HexFormat.fromHexDigitsToLong(parts[1]));
             } catch (IllegalArgumentException wrongDigits) {
-                throw new IllegalArgumentException("not the text of a detached hold", wrongDigits);
+                throw new IllegalArgumentException(
+                        "the text is not a valid detached hold", wrongDigits);
             }
         }
-        throw new IllegalArgumentException("not the text of a detached hold");
+        throw new IllegalArgumentException("the text is not a valid detached hold");
     }
 
     @Override

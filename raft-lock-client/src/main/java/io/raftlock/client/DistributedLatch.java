@@ -51,7 +51,8 @@ public interface DistributedLatch {
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
     default int countDown(int by, Duration lifetime) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no lifetimes");
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not support lifetimes");
     }
 
     /**

@@ -255,7 +255,7 @@ public interface DistributedLock extends Lock {
     private void lockWithin(Duration longest) throws InterruptedException, TimeoutException {
         if (!tryLock(longest, AcquireOptions.defaults().failIfUnavailable())) {
             throw new TimeoutException(
-                    "the lock \"%s\" was still taken after %s"
+                    "the lock \"%s\" was still held by another owner after %s"
                             .formatted(name(), Durations.seconds(longest)));
         }
     }
@@ -461,6 +461,6 @@ public interface DistributedLock extends Lock {
      */
     @Override
     default Condition newCondition() {
-        throw new UnsupportedOperationException("a distributed lock has no conditions");
+        throw new UnsupportedOperationException("a distributed lock does not support conditions");
     }
 }

@@ -75,7 +75,8 @@ public interface DistributedSemaphore {
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
     default void resize(int newPermits, Duration lifetime) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no lifetimes");
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not support lifetimes");
     }
 
     /**

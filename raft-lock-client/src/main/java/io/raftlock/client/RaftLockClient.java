@@ -421,7 +421,7 @@ public final class RaftLockClient implements AutoCloseable {
         public Builder whenUnavailable(UnavailablePolicy policy) {
             if (Objects.requireNonNull(policy, "policy") == UnavailablePolicy.LOCAL) {
                 throw new IllegalArgumentException(
-                        "UnavailablePolicy.LOCAL is for single acquires: see"
+                        "UnavailablePolicy.LOCAL can only be set for individual acquires: see"
                                 + " AcquireOptions.whenUnavailable");
             }
             whenUnavailable = policy;

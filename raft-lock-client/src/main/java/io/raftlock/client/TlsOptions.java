@@ -148,7 +148,7 @@ public final class TlsOptions {
             throw new IllegalArgumentException(file + " does not exist", missing);
         } catch (IOException | GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
-                    "%s is not in PKCS 12, or has another password (%s)"
+                    "%s is not a PKCS 12 file, or the password is wrong (%s)"
                             .formatted(file, unusable.getMessage()),
                     unusable);
         }

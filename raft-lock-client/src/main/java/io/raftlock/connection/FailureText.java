@@ -30,7 +30,7 @@ public final class FailureText {
     public static String of(Response answer) {
         return answer instanceof Response.Refused refused
                 ? refused.code() + " " + refused.message()
-                : "unexpected answer " + answer.kind();
+                : "unexpected response " + answer.kind();
     }
 
     static String of(Throwable failure) {
@@ -54,8 +54,8 @@ public final class FailureText {
                     + ADVICE;
         }
         if (!isEncrypted && bytes.isReadable() && bytes.getByte(start) == TLS_ALERT) {
-            return "speaks TLS, which this client is not configured for; give its builder"
-                    + " tls(...), or a command --ca";
+            return "speaks TLS, which this client is not configured for; call tls(...) on the"
+                    + " builder, or pass --ca to the command";
         }
         return null;
     }

@@ -36,10 +36,10 @@ public final class IgnoredCredentials {
         // A cluster with users refuses an unknown login, but may serve an unknown certificate.
         String finding =
                 login == null
-                        ? "the cluster ignores the client certificate and is open to everybody: it"
+                        ? "the cluster ignores the client certificate and is open to everyone: it"
                                 + " has no users, or none for this certificate"
-                        : ("the cluster ignores the credentials of \"%s\" and is open to"
-                                        + " everybody: it has no users")
+                        : ("the cluster ignores the credentials of \"%s\" and is open to everyone:"
+                                        + " it has no users")
                                 .formatted(login.user());
         return Optional.of(finding + ADVICE);
     }

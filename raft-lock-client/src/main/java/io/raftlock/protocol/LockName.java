@@ -55,7 +55,7 @@ public record LockName(String value) implements Comparable<LockName> {
     }
 
     private static String tooLong(String length) {
-        return "a lock name may have at most %d bytes of UTF-8, but this one has %s"
+        return "a lock name must be at most %d bytes of UTF-8, but this one has %s"
                 .formatted(ProtocolLimits.MAX_NAME_BYTES, length);
     }
 

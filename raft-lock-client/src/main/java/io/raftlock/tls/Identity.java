@@ -30,7 +30,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
                         new PemFile(key).privateKey(), new PemFile(certificate).certificates());
         if (!read.belongsTogether(key)) {
             throw new IllegalArgumentException(
-                    "%s is not the key of the certificate in %s: write both again"
+                    "%s is not the key of the certificate in %s: replace both files"
                             .formatted(key, certificate));
         }
         return read;

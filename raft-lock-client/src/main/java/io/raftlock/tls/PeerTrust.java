@@ -123,7 +123,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             return;
         }
         if (uses != null && !uses.contains(ANY_USE)) {
-            throw new CertificateException("it is not for servers, as that of a node has to be");
+            throw new CertificateException(
+                    "it is not valid for server authentication, which a"
+                            + " node's certificate must be");
         }
         if (callers != Callers.NODES_WITH_OPTIONAL_USAGE) {
             throw new CertificateException(
@@ -180,14 +182,14 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                 return "has a certificate that expired on " + day(until);
             }
             if (now.isBefore(from)) {
-                return "has a certificate that is valid from %s on: compare the clocks"
+                return "has a certificate that is not valid until %s: check the clocks"
                         .formatted(day(from));
             }
         }
         Throwable cause = refused.getCause();
         if (cause instanceof CertPathBuilderException
                 || cause instanceof CertPathValidatorException) {
-            return "has a certificate of an authority that is not trusted here: "
+            return "has a certificate from an untrusted CA: "
                     + chain[chain.length - 1].getIssuerX500Principal().getName();
         }
         return "has a certificate that cannot be used: " + refused.getMessage();

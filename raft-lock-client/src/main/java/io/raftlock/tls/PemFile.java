@@ -58,7 +58,7 @@ public record PemFile(Path path) {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException damaged) {
-            throw wrong("has a damaged certificate: write the file again");
+            throw wrong("has a damaged certificate: replace the file");
         }
     }
 
@@ -77,7 +77,7 @@ public record PemFile(Path path) {
         }
         byte[] key = firstBlock(text, label);
         if (key == null) {
-            throw wrong("has a private key without an end: write the file again");
+            throw wrong("has a truncated private key: replace the file");
         }
         return privateKey(
                 switch (label) {
@@ -94,7 +94,7 @@ public record PemFile(Path path) {
     private byte[] fromSec1(byte[] key, String text) {
         byte[] pkcs8 = Pkcs8.fromSec1(key, firstBlock(text, "EC PARAMETERS"));
         if (pkcs8 == null) {
-            throw wrong("has an EC key that is damaged or names no curve: write the file again");
+            throw wrong("has an EC key that is damaged or names no curve: replace the file");
         }
         return pkcs8;
     }
@@ -128,7 +128,7 @@ public record PemFile(Path path) {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException damaged) {
-            throw wrong("is damaged: write it again");
+            throw wrong("is damaged: replace it");
         }
     }
 
@@ -139,7 +139,7 @@ public record PemFile(Path path) {
             throw wrong("does not exist");
         } catch (IOException unreadable) {
             throw wrong(
-                    "cannot be read (%s): give the user of this program read access"
+                    "cannot be read (%s): give read access to the user that runs this process"
                             .formatted(unreadable.getClass().getSimpleName()));
         }
     }

@@ -84,7 +84,8 @@ public final class Reloaded<T> implements Supplier<T> {
             boolean isSame = Arrays.deepEquals(found, refused);
             if (isSame && !hasWarned) {
                 LOG.warn(
-                        "{}; until then, new connections use the former files", wrong.getMessage());
+                        "{}; until then, new connections use the previous files",
+                        wrong.getMessage());
                 isRefused = true;
             }
             refused = found;

@@ -73,10 +73,10 @@ public final class TlsFailure {
 
     private static String sentenceOf(String alert) {
         if (alert.equals("certificate_required")) {
-            return "expects a certificate";
+            return "requires a certificate";
         }
         if (alert.contains("certificate") || alert.equals("unknown_ca")) {
-            return "does not accept the certificate that it was shown (%s); its log says why"
+            return "rejected the certificate presented to it (%s); its log says why"
                     .formatted(alert);
         }
         return alert.equals("protocol_version")

@@ -36,7 +36,7 @@ interface HostedNode {
             Throwable cause = failure.getTargetException();
             throw new EmbeddedNodeException(String.valueOf(cause.getMessage()), cause);
         } catch (ReflectiveOperationException mismatch) {
-            throw new LinkageError("the node in this jar has another version", mismatch);
+            throw new LinkageError("the node in this jar has a different version", mismatch);
         }
     }
 

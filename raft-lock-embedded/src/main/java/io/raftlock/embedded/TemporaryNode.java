@@ -22,7 +22,8 @@ record TemporaryNode(String raftAddress, String clientAddress, Path directory) {
             return new TemporaryNode(
                     address(raft), address(client), Files.createTempDirectory("raft-lock-"));
         } catch (IOException failure) {
-            throw new UncheckedIOException("no place for a temporary node", failure);
+            throw new UncheckedIOException(
+                    "cannot allocate a port or directory for a temporary node", failure);
         }
     }
 

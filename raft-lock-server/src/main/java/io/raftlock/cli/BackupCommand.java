@@ -29,8 +29,9 @@ import java.util.concurrent.Callable;
 @Command(
         name = "backup",
         description = {
-            "Saves the state of the cluster in a file, from which \"restore\" can found a new one.",
-            "Exits with 1 if no node leads."
+            "Saves the state of the cluster to a file, from which \"restore\" can create a new"
+                    + " cluster.",
+            "Exits with 1 if there is no leader."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -44,9 +45,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin private @Nullable Cluster cluster;
 
-    @Parameters(
-            paramLabel = "FILE",
-            description = "The file to write, or - for the standard output.")
+    @Parameters(paramLabel = "FILE", description = "The file to write, or - for standard output.")
     private @Nullable Path file;
 
     @Option(
@@ -101,27 +100,29 @@ final class BackupCommand implements Callable<Integer> {
         if (!Files.isRegularFile(named, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("%s is a link, a device or a directory, which a backup never replaces: name a"
-                                    + " regular file, or - for the standard output")
+                    ("%s is a link, a device or a directory, which a backup never replaces:"
+                                    + " specify a regular file, or - for standard output")
                             .formatted(named));
         }
         if (!force) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "%s exists: name another file, or replace it with --force".formatted(named));
+                    "%s already exists: choose another file, or replace it with --force"
+                            .formatted(named));
         }
     }
 
     /** Writes nothing before the backup is whole, as a download may have to begin again. */
     private int toStandardOutput() throws IOException, InterruptedException {
-        StandardStreams.refuseTerminal(1, "redirect the output, or name a file");
+        StandardStreams.refuseTerminal(1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {
             Backup written = download(spool);
             Channels.newInputStream(spool.position(0)).transferTo(System.out);
             if (System.out.checkError()) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
-                        "the standard output did not take the whole backup: check what reads it, and its free space");
+                        "the backup could not be written completely to standard output: check the"
+                                + " process that reads it, and the free space");
             }
             report(written, spool.size(), output.err());
             return ExitCode.OK;
@@ -139,7 +140,7 @@ final class BackupCommand implements Callable<Integer> {
         } catch (BackupException damage) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "the backup was damaged on its way (%s): try again"
+                    "the backup was damaged in transit (%s): try again"
                             .formatted(damage.getMessage()));
         }
     }

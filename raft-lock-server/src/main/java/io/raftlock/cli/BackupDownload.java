@@ -23,12 +23,11 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
             if (isComplete(file)) {
                 return;
             }
-            progress.last("the node with the backup is gone: starting again");
+            progress.last("the node sending the backup is gone: starting again");
         }
         throw new CommandException(
                 ExitCode.NO_LEADER,
-                "no leader lasted for long enough to send its backup: try again when the cluster is"
-                        + " calm");
+                "the leader kept changing during the backup: try again when the cluster is stable");
     }
 
     private boolean isComplete(FileChannel file) throws IOException, InterruptedException {
@@ -50,7 +49,7 @@ record BackupDownload(LeaderCalls leader, String secret, ProgressLines progress)
                 throw new CommandException(ExitCode.CANNOT_START, refused.message());
             } else {
                 throw new CommandException(
-                        ExitCode.CANNOT_START, "unexpected answer " + answer.kind());
+                        ExitCode.CANNOT_START, "unexpected response " + answer.kind());
             }
         }
         return true;

@@ -28,7 +28,8 @@ final class BackupInput {
     static Backup read(Path file) {
         try {
             if (StandardStreams.isDash(file)) {
-                StandardStreams.refuseTerminal(0, "pipe a backup into the command, or name a file");
+                StandardStreams.refuseTerminal(
+                        0, "pipe a backup into the command, or specify a file");
                 return spooled(System.in, nameOf(file));
             }
             if (Files.isRegularFile(file)) {
@@ -42,7 +43,7 @@ final class BackupInput {
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "%s cannot be read (%s): name a file that \"raft-lock backup\" wrote"
+                    "%s cannot be read (%s): specify a file written by \"raft-lock backup\""
                             .formatted(nameOf(file), failure));
         }
     }

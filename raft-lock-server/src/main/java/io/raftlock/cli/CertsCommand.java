@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
 @Command(
         name = "certs",
         description = {
-            "Makes certificates for trials: an authority, unless the folder has one, and a certificate and a key for each node and client.",
-            "Whoever has ca.key can make more."
+            "Creates certificates for evaluation: a CA, unless the directory already has one, and a certificate and key for each node and client.",
+            "Anyone who has ca.key can issue more certificates."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock certs --out tls n1=host1 n2=host2 n3=host3 --client billing")
@@ -52,13 +52,13 @@ final class CertsCommand implements Callable<Integer> {
             names = "--out",
             required = true,
             paramLabel = "DIR",
-            description = "The folder for the files. It is made if it does not exist.")
+            description = "Output directory. It is created if it does not exist.")
     private @Nullable Path folder;
 
     @Parameters(
             paramLabel = "NODE=HOST",
             description =
-                    "A node's id, and under which names and addresses others connect to it,"
+                    "A node's id, and the host names and addresses at which others reach it,"
                             + " separated by commas.")
     private Map<String, String> nodes = Map.of();
 
@@ -71,7 +71,7 @@ final class CertsCommand implements Callable<Integer> {
     @Option(
             names = "--days",
             paramLabel = "N",
-            description = "How long the certificates are valid (default: ${DEFAULT-VALUE}).")
+            description = "How many days the certificates are valid (default: ${DEFAULT-VALUE}).")
     private int days = 365;
 
     @Override
@@ -142,7 +142,7 @@ final class CertsCommand implements Callable<Integer> {
             } catch (IllegalArgumentException unusable) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
-                        "%s; to make another authority, name another folder"
+                        "%s; to create a new CA, choose another directory"
                                 .formatted(unusable.getMessage()));
             }
         }

@@ -108,7 +108,7 @@ record ChangeGoal(MembershipChange change, NamedMembers before) {
     /** Returns why there is nothing to do. */
     String whyNothingToDo() {
         return getsAnotherDisk()
-                ? "%s runs and votes; if it is to get an empty disk, stop it first"
+                ? "%s is running and is a voter; to give it an empty disk, stop it first"
                         .formatted(voter().get().id())
                 : outcome(before);
     }

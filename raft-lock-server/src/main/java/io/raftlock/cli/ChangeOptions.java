@@ -26,8 +26,9 @@ final class ChangeOptions {
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
             description =
-                    "How long to wait until the change is done (default: 10m); 0s for not at all."
-                            + " It goes on after that, and the same command shows how far it is.")
+                    "How long to wait for the change to finish (default: 10m); 0s returns at once."
+                            + " The change continues after that; repeat the command to see its"
+                            + " progress.")
     private Duration wait = Duration.ofMinutes(10);
 
     /**

@@ -18,18 +18,18 @@ record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
         if (named.isEmpty() || now.leader().isEmpty()) {
             return now.split()
                     .map(Split::text)
-                    .orElse("no node leads; the change goes on when one does");
+                    .orElse("there is no leader; the change will continue when one is elected");
         }
         return goal.voter()
                 .filter(member -> !goal.hasVoter(named.get()))
                 .map(member -> joining(member, named.get().stateOf(member.id())))
                 .or(() -> goal.leaver().map(id -> id + " leaves"))
-                .orElse("the change begins");
+                .orElse("the change is starting");
     }
 
     private String joining(MemberAddresses member, Optional<MemberState> state) {
         if (state.isEmpty()) {
-            return "the change begins";
+            return "the change is starting";
         }
         return switch (state.get()) {
             case VOTER, LEAVING, AWAITED -> goal.task().orElse("start " + member.id());
@@ -43,13 +43,13 @@ record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
                         .filter(answer -> answer.name().equals(member.id()))
                         .findFirst();
         if (node.isPresent() && node.get() instanceof Answer.Down down) {
-            return "%s does not answer (%s), so see that it runs"
+            return "%s does not answer (%s), so check that it is running"
                     .formatted(member.id(), down.why());
         }
         long applied = node.map(up -> ((Answer.Up) up).status().appliedIndex()).orElse(0L);
         return String.format(
                 Locale.ROOT,
-                "%s catches up: %,d of %,d entries",
+                "%s is catching up: %,d of %,d entries",
                 member.id(),
                 applied,
                 Math.max(applied, entries));

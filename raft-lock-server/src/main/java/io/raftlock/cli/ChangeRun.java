@@ -46,7 +46,7 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
             }
             String state = new ChangeProgress(goal, now, entries).text();
             if (System.nanoTime() - startNanos >= wait.toNanos()) {
-                progress.last("not done yet, but the cluster goes on with it: " + state);
+                progress.last("not done yet, but the cluster continues with the change: " + state);
                 output.printIfJson(json("unfinished", state));
                 return ExitCode.NOT_FINISHED;
             }

@@ -26,8 +26,11 @@ import java.util.stream.Collectors;
 @Command(
         name = "check",
         description = {
-            "Tells whether the next node may be stopped.",
-            "Exits with 0 if a node has caught up with the leader and a majority remains when one more node stops; with 1 if no node leads, else with 6. For rolling restarts: restart a node, wait for its check, go on with the next."
+            "Checks whether it is safe to stop the next node.",
+            "Exits with 0 if the node has caught up with the leader and the cluster would keep its"
+                    + " majority without one more node, 1 if there is no leader, and 6 otherwise."
+                    + " In a rolling restart, restart a node, wait for its check to pass, then"
+                    + " continue with the next."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock check n2 --wait 60s")
@@ -51,7 +54,7 @@ final class CheckCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
-            description = "How long to wait until it can exit with 0, such as 60s.")
+            description = "How long to wait for the check to pass, such as 60s.")
     private Duration wait = Duration.ZERO;
 
     @Override

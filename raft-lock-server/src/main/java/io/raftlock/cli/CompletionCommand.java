@@ -12,7 +12,7 @@ import java.util.Objects;
 /** Prints the script that completes commands and options in a shell. */
 @Command(
         name = "completion",
-        description = "Prints the script for tab completion in bash and zsh.",
+        description = "Prints the tab completion script for bash and zsh.",
         footer = "  source <(raft-lock completion)",
         mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {

@@ -24,8 +24,9 @@ import java.util.Set;
 @Command(
         name = "delete",
         description = {
-            "Deletes latches, resized numbers of permits and reservations.",
-            "Those who wait for a latch are refused, and a reserved lock passes on at once."
+            "Deletes latches, reservations and the permit counts of resized semaphores.",
+            "Calls waiting for a deleted latch fail, and a reserved lock passes to its next waiter"
+                    + " at once."
         },
         footer = {
             "  raft-lock delete import/7 --force",
@@ -39,21 +40,26 @@ final class DeleteCommand extends LeaderCommand {
             paramLabel = "NAME",
             arity = "0..1",
             converter = LockNameConverter.class,
-            description = "Its name, as \"stored\" shows it.")
+            description = "Name of the entry, as shown by \"stored\".")
     private @Nullable String name;
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "All whose names begin with it; '' for all.")
+            description = "Delete all entries whose names start with this prefix; '' for all.")
     private @Nullable String prefix;
 
     @Mixin private StoredKind kind = new StoredKind();
 
-    @Option(names = "--force", description = "Do it. Without this, they are only counted.")
+    @Option(
+            names = "--force",
+            description = "Delete the entries. Without this option, they are only counted.")
     private boolean isForced;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit log.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason to record in the audit log.")
     private String reason = "";
 
     @Override
@@ -117,7 +123,8 @@ final class DeleteCommand extends LeaderCommand {
             return fitting("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
         }
         throw new CommandException(
-                ExitCode.CANNOT_START, "say what to delete, with either NAME or --prefix PREFIX");
+                ExitCode.CANNOT_START,
+                "specify what to delete, with either NAME or --prefix PREFIX");
     }
 
     /** The cluster deletes all entries of a name, so one that also has another kind is kept. */

@@ -17,8 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "end-session",
         description = {
-            "Ends a session, which frees all its locks at once.",
-            "For a client that is dead. One that lives gets no time to stop: prefer \"release\" for it."
+            "Ends a session, which releases all its locks at once.",
+            "Use it for a client that is dead. A running client gets no time to stop its work, so"
+                    + " prefer \"release\" for that."
         },
         footer = "  raft-lock end-session 7f000 --reason 'host3 is switched off'",
         mixinStandardHelpOptions = true)
@@ -26,10 +27,13 @@ final class EndSessionCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "SESSION",
             converter = SessionIdConverter.class,
-            description = "Its id, as \"sessions\" shows it.")
+            description = "Id of the session, as shown by \"sessions\".")
     private SessionId session = new SessionId(0);
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit log.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason to record in the audit log.")
     private String reason = "";
 
     @Override

@@ -36,21 +36,22 @@ final class FoundingOptions {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Configuration of the node that founds the new cluster. Default: RAFT_LOCK_CONFIG, or the variables RAFT_LOCK_NODE_ID and so on.")
+                    "Configuration of the node that starts the new cluster. Default: RAFT_LOCK_CONFIG, or the variables RAFT_LOCK_NODE_ID and so on.")
     private @Nullable Path file;
 
     @Option(
             names = "--above",
             paramLabel = "TOKEN",
             description =
-                    "Start tokens above this one. Only needed if the clock cannot tell: without it,"
-                            + " the command says so.")
+                    "Start fencing tokens above this value. Needed only if the clock cannot"
+                            + " guarantee higher tokens; the command reports that case.")
     private @Nullable Long above;
 
     @Option(
             names = "--ignore-unresponsive",
             description =
-                    "Go on although a member's address accepts connections, as a proxy does for a node that is gone.")
+                    "Continue even if a member's address accepts connections without responding,"
+                            + " as a proxy in front of a dead node does.")
     private boolean ignoresUnresponsive;
 
     /** What is left of the lost cluster, and when that was saved. */
@@ -92,9 +93,10 @@ final class FoundingOptions {
         if (!census.running().isEmpty()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("the cluster still runs on %s, and a second one would grant the same locks: if"
-                                    + " \"raft-lock status\" shows a leader, start this node with an empty data directory,"
-                                    + " after \"raft-lock members replace %s\" if it asks for that; otherwise stop all nodes first")
+                    ("the cluster is still running on %s, and a second one would grant the same"
+                                    + " locks: if \"raft-lock status\" shows a leader, start this node"
+                                    + " with an empty data directory, after \"raft-lock members replace"
+                                    + " %s\" if it asks for that; otherwise stop all nodes first")
                             .formatted(
                                     String.join(" and ", census.running()),
                                     config.server().nodeId()));
@@ -102,14 +104,16 @@ final class FoundingOptions {
         if (census.isSelfRunning()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "node %s runs, and waits for a cluster: stop it first"
+                    "node %s is running and waiting for a cluster: stop it first"
                             .formatted(config.server().nodeId()));
         }
         if (!census.unresponsive().isEmpty() && !ignoresUnresponsive) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("%s may still run, as connections are accepted there but not answered: stop that, or"
-                                    + " give this node the same \"cluster\" and \"tls\" as the others; if it is only a proxy, add --ignore-unresponsive")
+                    ("%s may still be running, because connections are accepted there but not"
+                                    + " answered: stop it, or give this node the same \"cluster\" and"
+                                    + " \"tls\" as the others; if it is only a proxy, add"
+                                    + " --ignore-unresponsive")
                             .formatted(String.join(" and ", census.unresponsive())));
         }
     }
@@ -136,8 +140,8 @@ final class FoundingOptions {
         if (founder.wasInterrupted()) {
             output.prose()
                     .printf(
-                            "An earlier attempt had been interrupted, and is finished now. Node %s can start"
-                                    + " with its new data in %s.%n",
+                            "An earlier attempt was interrupted and has now been completed. Node"
+                                    + " %s can start with its new data in %s.%n",
                             config.nodeId(), config.dataDir());
             output.printIfJson(json(config, "resumed"));
         }
@@ -155,16 +159,16 @@ final class FoundingOptions {
                 "Node %s can start now, as the first member of a new cluster %s:%n",
                 config.nodeId(), config.cluster());
         out.printf("- its data is in %s%n", config.dataDir());
-        kept.ifPresent(old -> out.printf("- the data of before is in %s%n", old));
+        kept.ifPresent(old -> out.printf("- the previous data is in %s%n", old));
         out.printf("- tokens start above %d%n", epochBase);
         out.printf(
-                "- clients get sessions %s after the start, when nobody can believe any more to hold"
-                        + " a lock of before%n",
+                "- clients can open sessions %s after the start, when all earlier leases have"
+                        + " expired%n",
                 DurationText.format(Duration.ofMillis(graceMillis)));
         String others = others(config);
         if (!others.isEmpty()) {
             out.printf(
-                    "Do not repeat this command on %s: start them with empty data directories, and they are added.%n",
+                    "Do not repeat this command on %s: start them with empty data directories, and they will be added.%n",
                     others);
         }
         output.printIfJson(

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "graph",
         description = {
-            "Draws who waits for whom.",
-            "The holder at the top of a tree holds up everybody below."
+            "Shows who is waiting for whom.",
+            "The holder at the top of a tree blocks everyone below it."
         },
         footer = {"  raft-lock graph orders/", "  raft-lock graph --dot | dot -Tsvg > waits.svg"},
         mixinStandardHelpOptions = true)
@@ -23,10 +23,10 @@ final class GraphCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
-            description = "Only the locks whose names begin with it.")
+            description = "Only locks whose names start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--dot", description = "Print the graph for Graphviz.")
+    @Option(names = "--dot", description = "Print the graph in Graphviz format.")
     private boolean isDot;
 
     @Override

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
         name = "holder",
         description = {
             "Shows who holds a lock, or that it is free.",
-            "Exits with 1 if no node leads."
+            "Exits with 1 if there is no leader."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock holder orders/42")

@@ -23,8 +23,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "inspect",
         description = {
-            "Checks a backup, and shows what \"restore\" would bring back from it.",
-            "Needs no cluster. Exits with 2 if the backup is damaged."
+            "Verifies a backup and shows what \"restore\" would restore from it.",
+            "Works without a cluster. Exits with 2 if the backup is damaged."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -34,7 +34,7 @@ import java.util.concurrent.Callable;
 final class InspectCommand implements Callable<Integer> {
     @Mixin private Output output = new Output();
 
-    @Parameters(paramLabel = "FILE", description = "The backup, or - for the standard input.")
+    @Parameters(paramLabel = "FILE", description = "The backup, or - for standard input.")
     private @Nullable Path file;
 
     @Override

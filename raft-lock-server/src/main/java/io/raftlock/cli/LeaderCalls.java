@@ -131,7 +131,7 @@ final class LeaderCalls implements AutoCloseable {
                 ExitCode.CANNOT_START,
                 answer instanceof Response.Refused refused
                         ? refused.message()
-                        : "unexpected answer " + answer.kind());
+                        : "unexpected response " + answer.kind());
     }
 
     /** Closes the calls that it was given. */

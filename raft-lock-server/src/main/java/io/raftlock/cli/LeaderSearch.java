@@ -61,7 +61,7 @@ final class LeaderSearch {
      * @param leaderAddress empty if it knows no leader
      */
     void notLeader(HostPort node, String leaderAddress) {
-        notServed(node, leaderAddress.isEmpty() ? "knows no leader" : "does not lead");
+        notServed(node, leaderAddress.isEmpty() ? "knows of no leader" : "is not the leader");
         if (leaderAddress.isEmpty()) {
             return;
         }
@@ -111,7 +111,7 @@ final class LeaderSearch {
                         ? ("the leader at %s is unreachable, so make that address reachable or, behind"
                                         + " a load balancer, turn off session affinity: ")
                                 .formatted(named)
-                        : "no node leads, so see that a majority of the members runs: ";
+                        : "there is no leader, so check that a majority of the members is running: ";
         return obstacles.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
                 .collect(Collectors.joining(", ", problem, ""));

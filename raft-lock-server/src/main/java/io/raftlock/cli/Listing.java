@@ -16,7 +16,10 @@ final class Listing {
     private static final int PAGE_SIZE = 1_000;
     private static final Duration QUIET_TIME = Duration.ofSeconds(2);
 
-    @Option(names = "--limit", paramLabel = "N", description = "Show the first N. Default: all.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Show only the first N. Default: all.")
     private long limit = Long.MAX_VALUE;
 
     /**

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
         name = "lock",
         description = {
             "Shows the holders of a lock, and its waiters in order.",
-            "It takes no lock: see \"run\" for that."
+            "It does not acquire the lock; use \"run\" for that."
         },
         footer = {
             "  raft-lock lock orders/42",

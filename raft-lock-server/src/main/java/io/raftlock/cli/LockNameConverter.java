@@ -24,7 +24,7 @@ final class LockNameConverter implements ITypeConverter<String> {
         if (argument.indexOf('\uFFFD') >= 0) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "an argument has bytes that are no text in this locale: use UTF-8, and set LC_ALL=C.UTF-8");
+                    "an argument is not valid text in this locale: use UTF-8, and set LC_ALL=C.UTF-8");
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Lists the locks in use. */
 @Command(
         name = "locks",
-        description = "Lists the locks that are held or waited for, the oldest first.",
+        description = "Lists the locks that are held or waited for, oldest first.",
         footer = {
             "  raft-lock locks orders/ --limit 20",
             "  raft-lock locks --json | jq -r '.locks[].name'"
@@ -29,7 +29,7 @@ final class LocksCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
-            description = "Only the locks whose names begin with it.")
+            description = "Only locks whose names start with this prefix.")
     private String prefix = "";
 
     @Override

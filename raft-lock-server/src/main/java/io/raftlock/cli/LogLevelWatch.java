@@ -82,7 +82,10 @@ final class LogLevelWatch {
             String problem = String.valueOf(wrong.getMessage());
             if (!problem.equals(lastProblem)) {
                 lastProblem = problem;
-                log.warn("the log level stays, and the node would not start again: {}", problem);
+                log.warn(
+                        "the log level is unchanged, and the node would fail to restart with this"
+                                + " configuration: {}",
+                        problem);
             }
         }
     }

@@ -80,7 +80,8 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
         }
         for (String address : missing()) {
             lines.add(
-                    "the log has a member at %s, which the configuration lacks".formatted(address));
+                    "the log has a member at %s, which is missing from the configuration"
+                            .formatted(address));
         }
         return lines;
     }
@@ -88,7 +89,7 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
     private String difference(Answer node) {
         if (node instanceof Answer.Up up && up.isNotStarted()) {
             boolean isKnown = named.filter(all -> all.ids().contains(node.name())).isPresent();
-            return "%s waits to be added: raft-lock members %s %s --raft %s --client %s"
+            return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),
                             isKnown ? "update" : "add",
@@ -101,9 +102,9 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
                     .formatted(node.label(), node.raftAddress());
         }
         return named.get().ids().contains(node.name())
-                ? "%s runs at %s, but is a member at another address: restart it there"
+                ? "%s is running at %s, but is a member at another address: restart it there"
                         .formatted(node.label(), node.raftAddress())
-                : "%s runs, but is not a member: stop it, unless it is of another cluster"
+                : "%s is running, but is not a member: stop it, unless it belongs to another cluster"
                         .formatted(node.label());
     }
 }

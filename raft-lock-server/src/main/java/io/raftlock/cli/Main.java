@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 /** The program {@code raft-lock}. */
 @Command(
         name = "raft-lock",
-        description = "A distributed lock service on Raft, with fencing tokens.",
+        description = "A distributed lock service built on Raft, with fencing tokens.",
         mixinStandardHelpOptions = true,
         footer = {
             "  export RAFT_LOCK_ENDPOINTS=host1:7401,host2:7401,host3:7401",
-            "  raft-lock status                      is the cluster well?",
+            "  raft-lock status                      is the cluster healthy?",
             "  raft-lock locks                       what is held?",
-            "  raft-lock graph                       who holds up whom?",
-            "  raft-lock release nightly --force     free the lock of a job that hangs",
+            "  raft-lock graph                       who is blocking whom?",
+            "  raft-lock release nightly --force     release the lock of a hung job",
             "  raft-lock run nightly -- ./report.sh  run a command under a lock",
             "  raft-lock run --help                  each command has examples"
         },

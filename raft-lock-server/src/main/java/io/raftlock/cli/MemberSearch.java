@@ -59,13 +59,14 @@ record MemberSearch(StatusProbe probe, Duration limit) {
             return new CommandException(
                     ExitCode.CANNOT_START,
                     "the members of this cluster are fixed until all its nodes are upgraded: an"
-                            + " older version runs on "
+                            + " older version is running on "
                             + String.join(", ", old));
         }
         if (report.leader().isEmpty()) {
             return new CommandException(
                     ExitCode.NO_LEADER,
-                    "no node leads, so see that a majority of the members runs" + silent(report));
+                    "there is no leader, so check that a majority of the members is running"
+                            + silent(report));
         }
         return new CommandException(
                 ExitCode.CANNOT_START,

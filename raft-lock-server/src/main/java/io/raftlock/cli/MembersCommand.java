@@ -33,7 +33,7 @@ final class MembersCommand {
                 required = true,
                 paramLabel = "HOST:PORT",
                 converter = Targets.AddressConverter.class,
-                description = "Where the other members reach the new one.")
+                description = "Address at which the other members reach the new one.")
         private @Nullable HostPort raft;
 
         @Option(
@@ -41,7 +41,7 @@ final class MembersCommand {
                 required = true,
                 paramLabel = "HOST:PORT",
                 converter = Targets.AddressConverter.class,
-                description = "Where clients reach the new member.")
+                description = "Address at which clients reach the new member.")
         private @Nullable HostPort client;
 
         private MemberAddresses of(String id) {
@@ -56,8 +56,8 @@ final class MembersCommand {
                 required = true,
                 paramLabel = "NEWID",
                 description =
-                        "Id of the node that takes the member's place. Without it, the member"
-                                + " itself comes back with an empty disk.")
+                        "Id of the node that replaces the member. Without this option, the same"
+                                + " member rejoins with an empty disk.")
         private String id = "";
 
         @ArgGroup(exclusive = false, multiplicity = "1")
@@ -70,7 +70,7 @@ final class MembersCommand {
 
     @Command(
             name = "list",
-            description = "Lists the members. Exits with 1 if no node tells them.",
+            description = "Lists the members. Exits with 1 if no node reports them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members list --json")
     int list(@Mixin Targets targets, @Mixin Output output) throws InterruptedException {
@@ -87,8 +87,8 @@ final class MembersCommand {
     @Command(
             name = "add",
             description =
-                    "Adds a node, which must run and have an empty data directory. It catches up"
-                            + " first, and then gets a vote.",
+                    "Adds a node, which must be running with an empty data directory. It catches"
+                            + " up first and then becomes a voter.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members add n4 --raft host4:7101 --client host4:7401")
     int add(
@@ -101,7 +101,7 @@ final class MembersCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a member, or cancels that it is added. Its node ends.",
+            description = "Removes a member, or cancels its addition. The removed node exits.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members remove n1")
     int remove(
@@ -114,8 +114,8 @@ final class MembersCommand {
     @Command(
             name = "replace",
             description =
-                    "Replaces a member that has lost its disk by a node with an empty one: by"
-                            + " itself, or by another node, which must run.",
+                    "Replaces a member that has lost its disk, either with the same node on an"
+                            + " empty disk or with another node, which must be running.",
             mixinStandardHelpOptions = true,
             footer = {
                 "  raft-lock members replace n2",
@@ -134,7 +134,7 @@ final class MembersCommand {
 
     @Command(
             name = "update",
-            description = "Gives a member other addresses. It keeps its data.",
+            description = "Changes a member's addresses. The member keeps its data.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members update n2 --client host5:7401")
     int update(
@@ -161,14 +161,14 @@ final class MembersCommand {
                 names = "--raft",
                 paramLabel = "HOST:PORT",
                 converter = Targets.AddressConverter.class,
-                description = "Where the other members will reach it.")
+                description = "New address at which the other members reach it.")
         private @Nullable HostPort raft;
 
         @Option(
                 names = "--client",
                 paramLabel = "HOST:PORT",
                 converter = Targets.AddressConverter.class,
-                description = "Where clients will reach it.")
+                description = "New address at which clients reach it.")
         private @Nullable HostPort client;
 
         private MemberAddresses insteadOf(MemberAddresses old) {

@@ -78,7 +78,7 @@ sealed interface NodeSource {
         }
         throw missing(
                 Files.notExists(node)
-                        ? "no nodes are named"
+                        ? "no nodes were specified"
                         : "this user may not read " + node + " (root and the group raft-lock may)",
                 list);
     }
@@ -86,7 +86,7 @@ sealed interface NodeSource {
     private static CommandException missing(String problem, Path list) {
         return new CommandException(
                 ExitCode.CANNOT_START,
-                "%s: give --endpoints HOST:PORT or --config FILE, set %s, or list the addresses in %s"
+                "%s: pass --endpoints HOST:PORT or --config FILE, set %s, or list the addresses in %s"
                         .formatted(problem, ENDPOINTS_VARIABLE, list));
     }
 

@@ -24,8 +24,9 @@ import java.util.Objects;
 @Command(
         name = "quotas",
         description = {
-            "Shows and changes how much a client or a prefix may use.",
-            "What goes beyond a quota is refused; what is in use already stays."
+            "Shows and changes the quotas of clients and lock prefixes.",
+            "Requests that would exceed a quota are refused; what is already in use is not"
+                    + " affected."
         },
         mixinStandardHelpOptions = true,
         footer = {"  raft-lock quotas set locks 1000 --client billing", "  raft-lock quotas list"})
@@ -38,13 +39,13 @@ final class QuotasCommand {
                 converter = Resources.class,
                 completionCandidates = Resources.class,
                 description =
-                        "One of ${COMPLETION-CANDIDATES}. Connections, sessions and requests are for clients only.")
+                        "One of ${COMPLETION-CANDIDATES}. Connections, sessions and requests apply only to clients.")
         private Quota.@Nullable Resource resource;
 
         @Option(
                 names = "--client",
                 paramLabel = "NAME",
-                description = "For this user, or for clients without a user that have this name.")
+                description = "For this user, or for clients with this name that have no user.")
         private @Nullable String client;
 
         @Option(
@@ -56,7 +57,8 @@ final class QuotasCommand {
                 names = "--prefix",
                 paramLabel = "PREFIX",
                 description =
-                        "For the locks whose names begin with it, together; '' for all locks.")
+                        "For all locks whose names start with this prefix, counted together; ''"
+                                + " for all locks.")
         private @Nullable String prefix;
 
         private Quota of(int most) {
@@ -65,7 +67,7 @@ final class QuotasCommand {
                     || "".equals(client)) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
-                        "say whom the quota is for, with one of --client NAME, --each-client and --prefix PREFIX");
+                        "specify what the quota applies to, with one of --client NAME, --each-client and --prefix PREFIX");
             }
             String name = prefix == null ? Objects.requireNonNullElse(client, "") : prefix;
             if (name.getBytes(StandardCharsets.UTF_8).length > ProtocolLimits.MAX_NAME_BYTES) {
@@ -105,7 +107,7 @@ final class QuotasCommand {
 
     @Command(
             name = "set",
-            description = "Sets a quota, which counts from the next request on.",
+            description = "Sets a quota, which applies from the next request on.",
             mixinStandardHelpOptions = true,
             footer = {
                 "  raft-lock quotas set sessions 50 --each-client",

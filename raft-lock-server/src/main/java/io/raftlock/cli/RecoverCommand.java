@@ -32,8 +32,9 @@ import java.util.stream.Stream;
 @Command(
         name = "recover",
         description = {
-            "Founds a new cluster on this node from its own data, when a majority of the members is lost for good.",
-            "No member of the old cluster may run. Shows what may be lost, and asks before it changes anything."
+            "Creates a new cluster from this node's own data, after a majority of the members has been lost permanently.",
+            "All members of the old cluster must be stopped. Shows what may be lost, and asks for"
+                    + " confirmation before it changes anything."
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock recover --config /etc/raft-lock/node.yaml")
@@ -42,7 +43,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Mixin private @Nullable FoundingOptions options;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
@@ -81,8 +82,8 @@ final class RecoverCommand implements Callable<Integer> {
     private static CommandException noData(ServerConfig config) {
         return new CommandException(
                 ExitCode.CANNOT_START,
-                ("data directory %s has no data to recover: name that of a node that took part in"
-                                + " the cluster, or restore a backup")
+                ("data directory %s has no data to recover: use the directory of a node that was a"
+                                + " member of the cluster, or restore a backup")
                         .formatted(config.dataDir()));
     }
 
@@ -123,7 +124,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private boolean isConfirmed(String cluster) {
         PrintWriter err = output.err();
-        err.printf("Type the name of the cluster to go on: ");
+        err.printf("Type the name of the cluster to continue: ");
         err.flush();
         try {
             String typed =

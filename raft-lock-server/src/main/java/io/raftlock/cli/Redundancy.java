@@ -18,7 +18,7 @@ record Redundancy(StatusReport before, StatusReport now) {
     /** Returns why the next node must not be restarted after this one yet; empty if it may. */
     Optional<String> obstacle(Answer node) {
         if (now.leader().isEmpty()) {
-            return Optional.of(now.split().map(Split::text).orElse("no node leads"));
+            return Optional.of(now.split().map(Split::text).orElse("there is no leader"));
         }
         return problem(node)
                 .map(why -> "%s %s".formatted(node.label(), why))

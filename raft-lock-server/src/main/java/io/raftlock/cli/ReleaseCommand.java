@@ -25,8 +25,10 @@ import java.util.function.Predicate;
 @Command(
         name = "release",
         description = {
-            "Takes a lock from its holders.",
-            "They are told first, and the audit log gets a line. A holder that does not hear it may work on: only its fencing token stops it."
+            "Releases a lock by force.",
+            "The holders are notified first, and the release is recorded in the audit log. A"
+                    + " holder that misses the notification may keep working: only a check of its"
+                    + " fencing token stops it."
         },
         footer = {
             "  raft-lock release nightly --force --grace 10s --reason 'job hangs'",
@@ -46,7 +48,9 @@ final class ReleaseCommand extends LeaderCommand {
             description = "Name of the lock.")
     private String name = "";
 
-    @Option(names = "--force", description = "Do it. Without this, the holder is only named.")
+    @Option(
+            names = "--force",
+            description = "Release the lock. Without this option, the holder is only shown.")
     private boolean isForced;
 
     @Option(
@@ -59,13 +63,13 @@ final class ReleaseCommand extends LeaderCommand {
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            description = "For the holders and the audit log.")
+            description = "Reason to send to the holders and record in the audit log.")
     private String reason = "";
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "End only the hold with this token, and never a later one.")
+            description = "Release only the hold with this token, never a later one.")
     private @Nullable Long token;
 
     @Option(
@@ -73,7 +77,7 @@ final class ReleaseCommand extends LeaderCommand {
             paramLabel = "SESSION",
             converter = SessionIdConverter.class,
             description =
-                    "End only the holds of this session. Needed with a token that several holds share.")
+                    "Release only the holds of this session. Required if several holds share the token.")
     private @Nullable SessionId session;
 
     @Option(
@@ -81,7 +85,7 @@ final class ReleaseCommand extends LeaderCommand {
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
             description =
-                    "How long to wait until the holds have ended; exits with 8 after that. Default: the grace and a minute.")
+                    "How long to wait for the holds to end before exiting with 8. Default: the grace period plus one minute.")
     private @Nullable Duration wait;
 
     private record Hold(long token, SessionId session) {
@@ -104,8 +108,7 @@ final class ReleaseCommand extends LeaderCommand {
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    before.sentence()
-                            + "; nothing was changed: add --force to take it from its holders");
+                    before.sentence() + "; nothing was changed: add --force to release it");
         }
         List<Hold> holds = holds(before);
         if (holds.isEmpty() && hasUnlisted(before)) {
@@ -170,7 +173,11 @@ final class ReleaseCommand extends LeaderCommand {
 
     private int report(List<Hold> holds, LockView after, Predicate<LockView> isOver) {
         if (!isOver.test(after)) {
-            print("unfinished", holds, after, "not released yet, but the cluster goes on with it");
+            print(
+                    "unfinished",
+                    holds,
+                    after,
+                    "not released yet, but the cluster continues with the release");
             return ExitCode.NOT_FINISHED;
         }
         print("done", holds, after, "released the hold");
@@ -208,7 +215,7 @@ final class ReleaseCommand extends LeaderCommand {
         if (token != null && session == null && listed.size() > 1) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "several holds share token %d: add --session with one that \"raft-lock lock\" lists"
+                    "several holds share token %d: add --session with a session listed by \"raft-lock lock\""
                             .formatted(token));
         }
         return listed;

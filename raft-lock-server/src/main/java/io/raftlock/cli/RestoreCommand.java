@@ -22,8 +22,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description = {
-            "Founds a new cluster on this node from a backup.",
-            "Run it on one node only, with an empty data directory, while no member of the old cluster runs. For when no disk is left; see \"recover\" if there is one."
+            "Creates a new cluster on this node from a backup.",
+            "Run it on one node only, with an empty data directory, after stopping all members of the old cluster. If a node's data has survived, see \"recover\" instead."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -35,7 +35,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Mixin private @Nullable FoundingOptions options;
 
-    @Parameters(paramLabel = "FILE", description = "The backup, or - for the standard input.")
+    @Parameters(paramLabel = "FILE", description = "The backup, or - for standard input.")
     private @Nullable Path file;
 
     @Override
@@ -71,8 +71,8 @@ final class RestoreCommand implements Callable<Integer> {
         if (!backup.cluster().equals(config.cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("%s is of cluster \"%s\", but the configuration is for cluster \"%s\": name"
-                                    + " another backup, or correct \"cluster\"")
+                    ("%s is a backup of cluster \"%s\", but the configuration is for cluster"
+                                    + " \"%s\": use another backup, or correct \"cluster\"")
                             .formatted(
                                     BackupInput.nameOf(named), backup.cluster(), config.cluster()));
         }
@@ -83,8 +83,9 @@ final class RestoreCommand implements Callable<Integer> {
         if (founder.hasData()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("data directory %s has the data of a node: use \"raft-lock recover\" if it is"
-                                    + " the last one that is left, else name an empty directory")
+                    ("data directory %s already contains a node's data: use \"raft-lock recover\""
+                                    + " if this is the last surviving node, or else use an empty"
+                                    + " directory")
                             .formatted(config.dataDir()));
         }
     }

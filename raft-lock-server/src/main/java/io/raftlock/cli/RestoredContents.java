@@ -37,13 +37,13 @@ final class RestoredContents {
 
     List<String> lines() {
         return List.of(
-                "All %d sessions end, and %d locks become free. These come back as they were then, also if"
+                "All %d sessions end, and %d locks become free. The following are restored as of the backup, even if"
                                 .formatted(
                                         copy.sessions().size(),
                                         copy.locks().size() - reservations.size())
                         + " they were changed or removed later:",
                 copy.users().isEmpty()
-                        ? "  users         none: everybody may use all locks"
+                        ? "  users         none: everyone may use all locks"
                         : line("users", copy.users(), user -> PrintableText.quoted(user.name())),
                 line("quotas", copy.quotas(), RestoredContents::text),
                 line("reservations", reservations, RestoredContents::text),

@@ -34,7 +34,10 @@ import java.util.concurrent.Callable;
         name = "run",
         description = {
             "Runs a command under a lock.",
-            "The fencing token is in RAFT_LOCK_TOKEN. The command and all its processes end before the lock can pass on. Exits with the code of the command; with 75 if the lock was not acquired, 76 if it was lost, and 69 if the cluster does not answer."
+            "The fencing token is passed in RAFT_LOCK_TOKEN. The command and all its processes are"
+                    + " stopped before the lock can pass to another holder. Exits with the"
+                    + " command's exit code, or with 75 if the lock was not acquired, 76 if it was"
+                    + " lost, and 69 if the cluster is unavailable."
         },
         showEndOfOptionsDelimiterInUsageHelp = true,
         customSynopsis = "raft-lock run [OPTIONS] LOCK -- COMMAND...",
@@ -69,14 +72,14 @@ final class RunCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "The program and its arguments. No shell reads them.")
+            description = "The command and its arguments. They are not interpreted by a shell.")
     private List<String> command = List.of();
 
     @Option(
             names = {"-w", "--wait"},
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
-            description = "How long to wait for the lock; 0s for not at all. Default: no limit.")
+            description = "How long to wait for the lock; 0s does not wait. Default: no limit.")
     private @Nullable Duration wait;
 
     @Option(
@@ -87,12 +90,16 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = {"-E", "--conflict-exit-code"},
             paramLabel = "CODE",
-            description = "Exit code if the lock is taken (default: 75). Not for an outage.")
+            description =
+                    "Exit code if the lock is held by another owner (default: 75). Not used"
+                            + " for an outage.")
     private int conflictCode = ExitCode.NOT_ACQUIRED;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Do not report that the lock is taken. Failures are still reported.")
+            description =
+                    "Do not report that the lock is held by another owner. Failures are"
+                            + " still reported.")
     private boolean isQuiet;
 
     @ArgGroup private RunMode mode = new RunMode();
@@ -102,23 +109,25 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
             description =
-                    "How long the lock outlasts a dead machine (default: 10s). A longer time lets the command survive longer outages.")
+                    "How long the lock stays held if this machine dies (default: 10s). A longer TTL lets the command survive longer outages.")
     private Duration ttl = Duration.ofSeconds(10);
 
     @Option(
             names = "--min-hold",
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
-            description = "Keep the lock taken for this long, even if the command ends sooner.")
+            description = "Keep the lock for at least this long, even if the command ends sooner.")
     private Duration minHold = Duration.ZERO;
 
     @Option(
             names = "--metadata",
             paramLabel = "TEXT",
-            description = "Shown to those who look at the lock. Default: the name of the program.")
+            description =
+                    "Text shown to anyone who inspects the lock. Default: the name of the"
+                            + " command.")
     private @Nullable String metadata;
 
-    @Option(names = "--json", description = "Report events as lines of JSON on the standard error.")
+    @Option(names = "--json", description = "Report events as JSON lines on standard error.")
     private boolean json;
 
     @Override
@@ -141,7 +150,7 @@ final class RunCommand implements Callable<Integer> {
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "cannot run a command (%s): that takes Linux, with bash and setsid on the PATH"
+                    "cannot run a command (%s): this requires Linux, with bash and setsid on the PATH"
                             .formatted(failure.getMessage()));
         }
     }
@@ -165,7 +174,8 @@ final class RunCommand implements Callable<Integer> {
         String message = String.valueOf(refused.getMessage());
         if (refused.code() == RefusalCode.WRONG_KIND) {
             return message
-                    + " (all commands on one name need the same --permits, or each of them --shared or --exclusive)";
+                    + " (all commands that use one name must pass the same --permits, or must all"
+                    + " pass --shared or --exclusive)";
         }
         return refused.code() == RefusalCode.DENIED && message.contains("credentials")
                 ? message + " (with --user and --secret-file, or --cert and --key)"
@@ -195,7 +205,8 @@ final class RunCommand implements Callable<Integer> {
         }
         if (isNonblocking && wait != null) {
             throw new CommandException(
-                    ExitCode.CANNOT_START, "--nonblock and --wait contradict each other: give one");
+                    ExitCode.CANNOT_START,
+                    "--nonblock and --wait cannot be combined: use one of them");
         }
     }
 

@@ -12,18 +12,20 @@ import picocli.CommandLine.Option;
 final class RunMode {
     @Option(
             names = {"-s", "--shared"},
-            description = "Take the read lock of a read-write lock, together with other readers.")
+            description = "Acquire the read lock of a read-write lock, shared with other readers.")
     private boolean isShared;
 
     @Option(
             names = {"-x", "--exclusive"},
-            description = "Take its write lock, which keeps out readers and writers.")
+            description = "Acquire the write lock, which excludes readers and other writers.")
     private boolean isExclusive;
 
     @Option(
             names = "--permits",
             paramLabel = "N",
-            description = "Let N commands run at a time: take one permit of a semaphore of N.")
+            description =
+                    "Let N commands run at a time: acquire one permit of a semaphore with N"
+                            + " permits.")
     private @Nullable Integer permits;
 
     Wanted of(RaftLockClient client, String name, AcquireOptions options) {

@@ -30,7 +30,7 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
     @Override
     public void losing(String why) {
         say(
-                "the command is ended, as it cannot keep %s: %s"
+                "stopping the command, because it cannot keep %s: %s"
                         .formatted(PrintableText.quoted(lock), why));
         event("lost", json -> json.put("reason", why));
     }
@@ -38,7 +38,7 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
     @Override
     public void notAcquired() {
         sayUnlessQuiet(
-                "the command was not run, as %s is taken: \"raft-lock lock\" shows by whom"
+                "the command was not run, because %s is held by another owner: \"raft-lock lock\" shows the holder"
                         .formatted(PrintableText.quoted(lock)));
         event("not-acquired", json -> {});
     }

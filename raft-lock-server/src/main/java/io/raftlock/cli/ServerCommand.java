@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Runs a node until the process is stopped. */
 @Command(
         name = "server",
-        description = "Runs a node until it is told to stop (SIGTERM).",
+        description = "Runs a node until it receives SIGTERM.",
         mixinStandardHelpOptions = true,
         footer = "  raft-lock server --config /etc/raft-lock/node.yaml")
 final class ServerCommand implements Callable<Integer> {

@@ -15,8 +15,8 @@ import java.util.List;
 @Command(
         name = "sessions",
         description = {
-            "Lists the sessions of clients, the oldest first.",
-            "A session ends when it has been SILENT for its TTL."
+            "Lists client sessions, oldest first.",
+            "A session expires when it has been SILENT for its TTL."
         },
         footer = {
             "  raft-lock sessions",

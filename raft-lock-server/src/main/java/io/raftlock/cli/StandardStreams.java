@@ -27,7 +27,8 @@ final class StandardStreams {
         }
         if (target.startsWith("/dev/pts/") || target.startsWith("/dev/tty")) {
             throw new CommandException(
-                    ExitCode.CANNOT_START, "a backup cannot pass through a terminal: " + advice);
+                    ExitCode.CANNOT_START,
+                    "a backup cannot be read from or written to a terminal: " + advice);
         }
     }
 
@@ -42,7 +43,7 @@ final class StandardStreams {
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    ("no temporary file can be written (%s): name a writable directory with"
+                    ("cannot write a temporary file (%s): specify a writable directory with"
                                     + " RAFT_LOCK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY")
                             .formatted(failure));
         }

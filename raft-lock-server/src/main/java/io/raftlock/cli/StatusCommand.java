@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
         name = "status",
         description = {
             "Shows the status of each node.",
-            "Exits with 0 if a node leads, 1 if none does, 4 if replicas differ, and 5 if the nodes belong to different clusters or one is not a member."
+            "Exits with 0 if there is a leader, 1 if there is none, 4 if replicas differ, and 5 if the nodes belong to different clusters or one is not a member."
         },
         mixinStandardHelpOptions = true,
         footer = {

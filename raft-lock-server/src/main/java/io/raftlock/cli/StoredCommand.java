@@ -31,7 +31,7 @@ final class StoredCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
-            description = "Only the names that begin with it.")
+            description = "Only names that start with this prefix.")
     private String prefix = "";
 
     @Override

@@ -16,7 +16,7 @@ final class StoredKind {
             paramLabel = "KIND",
             converter = Words.class,
             completionCandidates = Words.class,
-            description = "Only one of ${COMPLETION-CANDIDATES}. Default: all.")
+            description = "Only entries of this kind: ${COMPLETION-CANDIDATES}. Default: all.")
     private StoredSummary.@Nullable Kind only;
 
     boolean isAny() {

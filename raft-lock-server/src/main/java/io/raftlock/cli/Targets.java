@@ -44,15 +44,16 @@ final class Targets {
             names = "--ca",
             paramLabel = "FILE",
             description =
-                    "Connect with TLS, and trust the authorities in this PEM file. Default:"
-                            + " RAFT_LOCK_CA, else as \"tls\" in the configuration says.")
+                    "Connect with TLS and trust the CAs in this PEM file. Default: RAFT_LOCK_CA,"
+                            + " or else \"tls\" in the configuration.")
     private @Nullable Path authority;
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
             description =
-                    "PEM file with the certificate to show. Needs --key. Default: RAFT_LOCK_CERT.")
+                    "PEM file with the client certificate. Requires --key. Default:"
+                            + " RAFT_LOCK_CERT.")
     private @Nullable Path certificate;
 
     @Option(
@@ -74,13 +75,15 @@ final class Targets {
                 paramLabel = "HOST:PORT",
                 converter = AddressConverter.class,
                 description =
-                        "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, else the file endpoints or node.yaml in /etc/raft-lock.")
+                        "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, or else the file endpoints or node.yaml in /etc/raft-lock.")
         private @Nullable List<HostPort> endpoints;
 
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
-                description = "Configuration of any node; all members in it are asked.")
+                description =
+                        "Configuration file of any node; all members listed in it are"
+                                + " contacted.")
         private @Nullable Path config;
     }
 
@@ -241,8 +244,8 @@ final class Targets {
                 config == null
                         ? "set the environment variable %s to the \"admin-secret\" of the nodes"
                                 .formatted(SECRET_VARIABLE)
-                        : ("%s has no \"admin-secret\": set the same one in the configuration"
-                                        + " of each node, and restart them one after the other")
+                        : ("%s has no \"admin-secret\": set the same secret in the configuration"
+                                        + " of each node, and restart them one at a time")
                                 .formatted(config));
     }
 

@@ -15,7 +15,7 @@ final class TlsRequired {
     static CommandException at(HostPort node) {
         return new CommandException(
                 ExitCode.CANNOT_START,
-                "%s %s: name the cluster's CA certificate with --ca FILE or %s"
+                "%s %s: specify the cluster's CA certificate with --ca FILE or %s"
                         .formatted(node, REASON, Targets.CA_VARIABLE));
     }
 

@@ -12,7 +12,10 @@ import picocli.CommandLine.Parameters;
 /** Transfers leadership, and waits until the successor leads. */
 @Command(
         name = "transfer",
-        description = {"Makes another member the leader.", "Sessions and locks stay."},
+        description = {
+            "Transfers leadership to another member.",
+            "Sessions and locks are not affected."
+        },
         footer = {"  raft-lock transfer", "  raft-lock transfer n2"},
         mixinStandardHelpOptions = true)
 final class TransferCommand extends LeaderCommand {
@@ -20,7 +23,9 @@ final class TransferCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "ID",
             arity = "0..1",
-            description = "The member that is to lead. Default: the leader chooses.")
+            description =
+                    "The member that should become the leader. Default: the current leader"
+                            + " chooses.")
     private String successor = "";
 
     @Override
@@ -31,7 +36,7 @@ final class TransferCommand extends LeaderCommand {
                         secret, fitting("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
         String before = leaderId(leader, secret);
         if (before.equals(successor)) {
-            print("unchanged", before, "nothing to do: " + before + " leads already");
+            print("unchanged", before, "nothing to do: " + before + " is already the leader");
             return ExitCode.OK;
         }
         // Answered when the successor leads.
@@ -42,10 +47,11 @@ final class TransferCommand extends LeaderCommand {
                     "unfinished",
                     now,
                     now
-                            + " leads, as the successor has not kept the lead: see \"raft-lock status\"");
+                            + " is the leader, because the successor did not keep the leadership:"
+                            + " see \"raft-lock status\"");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", now, now + " leads now, instead of " + before);
+        print("done", now, now + " is now the leader, instead of " + before);
         return ExitCode.OK;
     }
 

@@ -16,7 +16,7 @@ record UserList(List<User> users) {
 
     List<String> table() {
         if (users.isEmpty()) {
-            return List.of("there are no users: everybody may use all locks");
+            return List.of("there are no users: everyone may use all locks");
         }
         TextTable table = new TextTable(List.of("USER", "SHOWS", "MAY"), List.of());
         for (User user : users) {

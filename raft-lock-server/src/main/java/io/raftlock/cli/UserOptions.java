@@ -23,13 +23,13 @@ final class UserOptions {
             names = "--user",
             paramLabel = "NAME",
             description =
-                    "Ask as this user of the cluster, instead of with the admin-secret. Default: RAFT_LOCK_USER.")
+                    "Authenticate as this user instead of with the admin-secret. Default: RAFT_LOCK_USER.")
     private @Nullable String name;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
-            description = "File with the secret of the user. Default: RAFT_LOCK_SECRET_FILE.")
+            description = "File that contains the user's secret. Default: RAFT_LOCK_SECRET_FILE.")
     private @Nullable Path secretFile;
 
     /**
@@ -49,9 +49,9 @@ final class UserOptions {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     user.isPresent()
-                            ? "the user \"%s\" needs a secret: give --secret-file FILE or set %s"
+                            ? "the user \"%s\" needs a secret: pass --secret-file FILE or set %s"
                                     .formatted(user.get(), FILE_VARIABLE)
-                            : "the secret in %s needs a user: give --user NAME or set %s"
+                            : "the secret in %s needs a user: pass --user NAME or set %s"
                                     .formatted(file.get(), USER_VARIABLE));
         }
         return user.map(found -> read(found, file.orElseThrow()));
@@ -66,11 +66,11 @@ final class UserOptions {
         } catch (IOException unreadable) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
-                    "%s cannot be read (%s): name the file with the secret that \"raft-lock users add\" has printed"
+                    "%s cannot be read (%s): specify the file with the secret printed by \"raft-lock users add\""
                             .formatted(file, unreadable));
         }
         throw new CommandException(
                 ExitCode.CANNOT_START,
-                "%s has to contain one line, the secret of \"%s\"".formatted(file, user));
+                "%s must contain one line, the secret of \"%s\"".formatted(file, user));
     }
 }

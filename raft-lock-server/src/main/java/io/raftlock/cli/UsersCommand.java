@@ -28,7 +28,7 @@ import java.util.Objects;
         name = "users",
         description = {
             "Shows and changes who may use the cluster.",
-            "While it has no users, everybody may."
+            "A cluster without users is open to everyone."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -37,12 +37,13 @@ import java.util.Objects;
         })
 final class UsersCommand {
     private static final int SECRET_BYTES = 32;
-    private static final String NAME = "Name of the user; \"anyone\" is who shows no credentials.";
+    private static final String NAME =
+            "Name of the user; \"anyone\" stands for clients without" + " credentials.";
     private static final String RIGHT =
             "One of ${COMPLETION-CANDIDATES}. acquire, free and administer include inspect, and"
                     + " administer includes all.";
     private static final String PREFIX =
-            "For the locks whose names begin with it; without it, for all.";
+            "Applies to locks whose names start with this prefix. Default: all locks.";
 
     /** What an operator may allow, as it is typed. */
     enum RightName {
@@ -126,7 +127,7 @@ final class UsersCommand {
             name = "add",
             description =
                     "Adds a user and prints its secret, which is not shown again. The first user"
-                            + " may administer the cluster; others need rights.",
+                            + " may administer the cluster; other users must be granted rights.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users add billing > billing.secret")
     int add(
@@ -135,8 +136,8 @@ final class UsersCommand {
             @Option(
                             names = "--certificate",
                             description =
-                                    "The user shows a client certificate with this common name,"
-                                            + " and has no secret.")
+                                    "The user authenticates with a client certificate that has"
+                                            + " this common name, and has no secret.")
                     boolean isCertified)
             throws InterruptedException {
         boolean hasSecret = !isCertified && !name.equals("anyone");
@@ -148,8 +149,8 @@ final class UsersCommand {
     @Command(
             name = "renew",
             description =
-                    "Gives a user a new secret and prints it. The old one is of no use any more,"
-                            + " and the sessions of the user end.",
+                    "Gives a user a new secret and prints it. The old secret stops working, and"
+                            + " the user's sessions end.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users renew billing > billing.secret")
     int renew(
@@ -167,7 +168,7 @@ final class UsersCommand {
         if (secret.isEmpty()) {
             leader.output.print(json, done);
         } else {
-            leader.output.err().println(done + "; keep the secret, it is not shown again:");
+            leader.output.err().println(done + "; save the secret, because it is not shown again:");
             leader.output.print(json.put("secret", secret), secret);
         }
         return ExitCode.OK;
@@ -181,7 +182,7 @@ final class UsersCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a user, which ends its sessions and frees their locks.",
+            description = "Removes a user, which ends its sessions and releases their locks.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users remove billing")
     int remove(
@@ -193,7 +194,7 @@ final class UsersCommand {
 
     @Command(
             name = "grant",
-            description = "Gives a user a right.",
+            description = "Grants a right to a user.",
             mixinStandardHelpOptions = true,
             footer = {
                 "  raft-lock users grant billing acquire orders/",
@@ -207,7 +208,8 @@ final class UsersCommand {
     @Command(
             name = "revoke",
             description =
-                    "Takes a right from a user. What it holds, it keeps until it releases it.",
+                    "Revokes a right from a user. The user keeps the locks it holds until it"
+                            + " releases them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users revoke billing acquire orders/")
     int revoke(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {

@@ -15,8 +15,8 @@ import java.time.temporal.ChronoUnit;
 @Command(
         name = "watch",
         description = {
-            "Prints a line whenever the holders or waiters of a lock have changed.",
-            "It asks at intervals, so it can miss holds that are shorter."
+            "Prints a line whenever the holders or waiters of a lock change.",
+            "It polls, so it can miss holds that are shorter than the interval."
         },
         footer = {"  raft-lock watch orders/42", "  raft-lock watch nightly --until-free --json"},
         mixinStandardHelpOptions = true)
@@ -33,10 +33,12 @@ final class WatchCommand extends LeaderCommand {
             names = "--interval",
             paramLabel = "TIME",
             converter = StatusCommand.TimeConverter.class,
-            description = "How often to ask (default: 200ms).")
+            description = "How often to poll (default: 200ms).")
     private Duration interval = Duration.ofMillis(200);
 
-    @Option(names = "--until-free", description = "End when nobody holds the lock or waits for it.")
+    @Option(
+            names = "--until-free",
+            description = "Exit when nobody holds the lock or waits for it.")
     private boolean isUntilFree;
 
     @Override

@@ -36,7 +36,8 @@ public final class HostLogging implements SLF4JServiceProvider {
                                     .getMethod("getILoggerFactory")
                                     .invoke(null);
         } catch (ReflectiveOperationException failure) {
-            throw new IllegalStateException("the program has no SLF4J", failure);
+            throw new IllegalStateException(
+                    "SLF4J is not on the application's class path", failure);
         }
     }
 

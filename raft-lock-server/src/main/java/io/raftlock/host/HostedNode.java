@@ -128,7 +128,11 @@ public final class HostedNode {
 
     private void tell(String what, Throwable cause) {
         end = "has failed: " + what;
-        LOG.error("node {} cannot go on and has ended: {}", config.server().nodeId(), what, cause);
+        LOG.error(
+                "node {} has stopped after a fatal error: {}",
+                config.server().nodeId(),
+                what,
+                cause);
         failed.accept(what, cause);
     }
 
@@ -167,7 +171,8 @@ public final class HostedNode {
         }
         if (stopping.isAlive()) {
             LOG.warn(
-                    "node {} has not stopped yet, and goes on trying to", config.server().nodeId());
+                    "node {} has not stopped yet, and is still shutting down",
+                    config.server().nodeId());
         }
     }
 

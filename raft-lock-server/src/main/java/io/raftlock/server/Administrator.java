@@ -50,7 +50,8 @@ final class Administrator implements Administration {
         } else if (request instanceof Request.TransferLeadership transfer) {
             transfer(transfer.memberId(), named(answer));
         } else {
-            answer.accept(new Response.Refused(ErrorCode.MALFORMED, "not a request of operators"));
+            answer.accept(
+                    new Response.Refused(ErrorCode.MALFORMED, "not an administrative request"));
         }
     }
 
@@ -122,13 +123,13 @@ final class Administrator implements Administration {
         if (secret.isEmpty()) {
             return new Response.Refused(
                     ErrorCode.DENIED,
-                    "the nodes have no \"admin-secret\": set the same one in the configuration of"
-                            + " each, and restart them one after the other");
+                    "the nodes have no \"admin-secret\": set the same secret in the configuration"
+                            + " of each node, and restart them one at a time");
         }
         return secret.get().matches(shown)
                 ? null
                 : new Response.Refused(
                         ErrorCode.DENIED,
-                        "the secret is not the \"admin-secret\" of the node that leads");
+                        "the secret does not match the leader's \"admin-secret\"");
     }
 }

@@ -43,7 +43,7 @@ public final class Preflight {
         if (resolved.isUnresolved()) {
             throw new ConfigException(
                     key,
-                    "host %s does not resolve: correct it, or the name service"
+                    "host %s does not resolve: correct the name, or check DNS"
                             .formatted(address.host()));
         }
         try (ServerSocket socket = new ServerSocket()) {
@@ -69,13 +69,13 @@ public final class Preflight {
         if (Disks.isReadOnly(existing)) {
             throw new ConfigException(
                     "data-dir",
-                    "%s is on a read-only file system: find out why, and mount it for writing"
+                    "%s is on a read-only file system: find out why, and mount it read-write"
                             .formatted(existing));
         }
         if (!Files.isWritable(existing)) {
             throw new ConfigException(
                     "data-dir",
-                    "%s is not writable: give it to the user that runs the node"
+                    "%s is not writable: give write access to the user that runs the node"
                             .formatted(existing));
         }
     }

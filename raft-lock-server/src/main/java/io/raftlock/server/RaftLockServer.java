@@ -256,7 +256,7 @@ public final class RaftLockServer implements AutoCloseable {
         InetSocketAddress resolved = address.resolve();
         if (resolved.isUnresolved()) {
             throw new NodeStartException(
-                    "%s: %s does not resolve: correct it, or the name service"
+                    "%s: %s does not resolve: correct the name, or check DNS"
                             .formatted(key, address));
         }
         return resolved;
@@ -265,7 +265,7 @@ public final class RaftLockServer implements AutoCloseable {
     private static NodeStartException cannotListen(
             String key, HostPort address, IOException failure) {
         return new NodeStartException(
-                "%s: cannot listen on %s: stop what uses it, or set another address (%s)"
+                "%s: cannot listen on %s: stop the process that uses the port, or set another address (%s)"
                         .formatted(key, address, failure.getMessage()),
                 failure);
     }

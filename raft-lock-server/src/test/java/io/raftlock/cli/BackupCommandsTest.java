@@ -79,7 +79,8 @@ class BackupCommandsTest {
         assertThat(folder.resolve("locks.backup.part")).doesNotExist();
 
         assertThat(run("restore", backup.toString(), "--config", config.toString())).isEqualTo(2);
-        assertThat(program.err()).contains("has the data of a node: use \"raft-lock recover\"");
+        assertThat(program.err())
+                .contains("already contains a node's data: use \"raft-lock recover\"");
 
         Path second = config("second", "n1");
         assertThat(run("restore", backup.toString(), "--config", second.toString()))
@@ -94,7 +95,7 @@ class BackupCommandsTest {
         assertThat(recover(second, "locks")).isZero();
         assertThat(program.out())
                 .contains("state       0 sessions, 0 locks held")
-                .contains("the data of before is in " + folder.resolve("second/replaced-1"));
+                .contains("the previous data is in " + folder.resolve("second/replaced-1"));
         requireLeads(second);
     }
 
@@ -126,7 +127,7 @@ class BackupCommandsTest {
 
         assertThat(runWithInput(Arrays.copyOf(backup, backup.length - 1), "inspect", "-"))
                 .isEqualTo(2);
-        assertThat(program.err()).contains("the standard input is cut short");
+        assertThat(program.err()).contains("the standard input is truncated");
         assertThat(runWithInput(new byte[0], "inspect", "-")).isEqualTo(2);
         assertThat(program.err()).contains("the standard input is empty");
         assertThat(runWithInput(backup, "inspect", "-", "--json")).isZero();
@@ -203,7 +204,7 @@ class BackupCommandsTest {
         Path config = config("data", "n1");
         Path file = Files.writeString(folder.resolve("notes.txt"), "these are just some notes");
         assertThat(run("restore", file.toString(), "--config", config.toString())).isEqualTo(2);
-        assertThat(program.err()).contains("notes.txt is not a backup of raft-lock");
+        assertThat(program.err()).contains("notes.txt is not a raft-lock backup");
         assertThat(run("restore", folder + "/none", "--config", config.toString())).isEqualTo(2);
         assertThat(program.err()).contains("none cannot be read");
         assertThat(run("recover", "--config", config.toString())).isEqualTo(2);

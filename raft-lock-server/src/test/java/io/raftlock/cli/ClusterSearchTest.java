@@ -76,7 +76,7 @@ class ClusterSearchTest {
                     .isInstanceOfSatisfying(
                             CommandException.class,
                             failure -> assertThat(failure.exitCode()).isEqualTo(1))
-                    .hasMessageEndingWith(follower.address() + " knows no leader");
+                    .hasMessageEndingWith(follower.address() + " knows of no leader");
         }
     }
 
@@ -85,7 +85,7 @@ class ClusterSearchTest {
         try (ScriptedNode old = ScriptedNode.withAnswer(status("LEADER", "n1"))) {
             assertThat(searchFailure(old.address()).exitCode()).isEqualTo(2);
             assertThat(searchFailure(old.address()))
-                    .hasMessageEndingWith("an older version runs on n1");
+                    .hasMessageEndingWith("an older version is running on n1");
         }
     }
 

@@ -96,7 +96,7 @@ class CredentialVariablesTest {
         assertThat(program.start(command.split(" ", -1)).join()).isEqualTo(2);
         assertThat(program.err().strip())
                 .isEqualTo(
-                        "raft-lock: %s requires TLS: name the cluster's CA certificate with --ca FILE or RAFT_LOCK_CA",
+                        "raft-lock: %s requires TLS: specify the cluster's CA certificate with --ca FILE or RAFT_LOCK_CA",
                         address);
     }
 
@@ -138,7 +138,7 @@ class CredentialVariablesTest {
     @Test
     void aUserWithoutASecretIsExplained() {
         assertThat(trusting().with("RAFT_LOCK_USER", "app").run("locks")).isEqualTo(2);
-        assertThat(program.err()).contains("give --secret-file FILE or set RAFT_LOCK_SECRET_FILE");
+        assertThat(program.err()).contains("pass --secret-file FILE or set RAFT_LOCK_SECRET_FILE");
     }
 
     @Test

@@ -87,7 +87,7 @@ class LeaderCallsTest {
         search.failed(search.next(), "Connection refused", System.nanoTime());
         assertThat(search.failure())
                 .startsWith("the leader at " + unreachable + " is unreachable")
-                .contains("session affinity", "balancer:7401 does not lead");
+                .contains("session affinity", "balancer:7401 is not the leader");
     }
 
     @Test
@@ -96,7 +96,7 @@ class LeaderCallsTest {
                 LeaderCalls leader =
                         new LeaderCalls(
                                 new NodeCalls(), addressOf(balancer), Duration.ofMillis(500))) {
-            assertThatThrownBy(() -> leader.ask(READ)).hasMessageStartingWith("no node leads");
+            assertThatThrownBy(() -> leader.ask(READ)).hasMessageStartingWith("there is no leader");
             assertThat(connections).hasValueLessThan(4);
         }
     }

@@ -150,7 +150,7 @@ class MembersCommandTest {
         assertThat(program.err().lines())
                 .containsExactly(
                         "raft-lock: start n4",
-                        "raft-lock: n4 does not answer (Connection refused), so see that it runs");
+                        "raft-lock: n4 does not answer (Connection refused), so check that it is running");
     }
 
     @Test
@@ -167,8 +167,8 @@ class MembersCommandTest {
                         "nothing to do: n4 votes; the members are n1, n4",
                         "nothing to do: n9 is not a member; the members are n1, n4",
                         "nothing to do: n4 votes; the members are n1, n4",
-                        "nothing to do: n1 runs and votes; if it is to get an empty disk, stop it"
-                                + " first");
+                        "nothing to do: n1 is running and is a voter; to give it an"
+                                + " empty disk, stop it first");
     }
 
     @Test
@@ -235,7 +235,7 @@ class MembersCommandTest {
         assertThat(run("remove", "n4", "--wait", "1ms")).isEqualTo(8);
         assertThat(program.err())
                 .isEqualToIgnoringNewLines(
-                        "raft-lock: not done yet, but the cluster goes on with it: n4 leaves");
+                        "raft-lock: not done yet, but the cluster continues with the change: n4 leaves");
         assertThat(run("remove", "n4", "--wait", "0s")).isZero();
     }
 

@@ -166,9 +166,9 @@ class QuotasCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "set locks 1 | say whom the quota is for",
-                "set locks 1 --client= | say whom the quota is for",
-                "set locks 1 --client a --prefix b | say whom the quota is for",
+                "set locks 1 | specify what the quota applies to",
+                "set locks 1 --client= | specify what the quota applies to",
+                "set locks 1 --client a --prefix b | specify what the quota applies to",
                 "set locks -1 --client a | found a limit of -1",
                 "set memory 1 --client a | expected one of connections, sessions",
                 "set sessions 1 --prefix a | a prefix has quotas of locks, waiters, latches and semaphores only"

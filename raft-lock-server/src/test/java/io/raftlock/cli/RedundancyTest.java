@@ -108,7 +108,7 @@ class RedundancyTest {
     @Test
     void withoutALeaderNothingIsKnown() {
         StatusReport report = report(up(2, 50), up(3, 50), down(1));
-        assertThat(obstacle(report, report, 2)).hasValue("no node leads");
+        assertThat(obstacle(report, report, 2)).hasValue("there is no leader");
     }
 
     private static Optional<String> obstacle(StatusReport before, StatusReport now, int node) {

@@ -97,7 +97,8 @@ class RunCommandTest {
         LockGrant held = other.lock("busy").acquire();
         assertThat(script("busy", "--wait=0s", "touch $0").join()).isEqualTo(75);
         assertThat(script("busy", "--wait=100ms", "touch $0").join()).isEqualTo(75);
-        assertThat(program.err()).contains("the command was not run, as \"busy\" is taken");
+        assertThat(program.err())
+                .contains("the command was not run, because \"busy\" is held by another owner");
         CompletableFuture<Integer> patient = script("busy", "--json", "touch $0");
         awaitWaiter("busy");
         assertThat(folder.resolve("busy")).doesNotExist();
@@ -151,7 +152,8 @@ class RunCommandTest {
                 .isZero();
         assertThat(run.join()).isEqualTo(76);
         assertThat(awaitFile("asked")).isEqualTo("tidy");
-        assertThat(program.err()).contains("an operator frees it for the reason \"upgrade\"");
+        assertThat(program.err())
+                .contains("an operator is force-releasing it with the reason \"upgrade\"");
     }
 
     @Test

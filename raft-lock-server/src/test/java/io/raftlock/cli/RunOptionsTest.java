@@ -54,7 +54,7 @@ class RunOptionsTest {
         assertThat(run("-n --shared")).isZero();
         assertThat(run("-n --exclusive")).isEqualTo(75);
         assertThat(run("-n -q -E 0")).isEqualTo(2);
-        assertThat(program.err()).contains("each of them --shared or --exclusive");
+        assertThat(program.err()).contains("must all pass --shared or --exclusive");
         reader.release();
         LockGrant writer = lock.writeLock().acquire();
         assertThat(run("-n -s")).isEqualTo(75);
@@ -104,9 +104,9 @@ class RunOptionsTest {
         "-s -x, mutually exclusive",
         "-s --permits 2, mutually exclusive",
         "--permits 0, permits",
-        "-s --min-hold 1m, one holder",
+        "-s --min-hold 1m, a single mutex",
         "-E 256, expected 0 to 255",
-        "-n -w 1s, give one"
+        "-n -w 1s, use one of them"
     })
     void mistakesAreExplained(String options, String message) {
         assertThat(run(options)).isEqualTo(2);

@@ -141,8 +141,8 @@ class StatusCommandTest {
                             "n2 " + leader.address() + " LEADER 2 n2 9 d1 1 2 3",
                             "n3 " + n3.client() + " AWAITED, UNREACHABLE: Connection refused",
                             "leader: n2, term 2, 2 of 3 nodes answer, 1 is not a member",
-                            "n1 runs, but is not a member: stop it, unless it is of another"
-                                    + " cluster");
+                            "n1 is running, but is not a member: stop it, unless it"
+                                    + " belongs to another cluster");
             // A former member that does not answer is no error.
             String old = leader.address() + "," + nobody;
             assertThat(program.run("status", "--endpoints", old)).isZero();
@@ -248,7 +248,7 @@ class StatusCommandTest {
     void statusReportsAnAnswerThatMakesNoSense() {
         try (ScriptedNode odd = new ScriptedNode(StatusCommandTest::releaseEverything)) {
             assertThat(program.run("status", "--endpoints", odd.address())).isEqualTo(1);
-            assertThat(program.out()).contains("unexpected answer RELEASED");
+            assertThat(program.out()).contains("unexpected response RELEASED");
         }
     }
 
@@ -269,7 +269,7 @@ class StatusCommandTest {
     void checkWaitsNoLongerThanItIsTold() throws IOException {
         String nobody = TestPorts.unusedAddress();
         assertThat(program.run("check", "n1", "--wait", "500ms", "--endpoints", nobody)).isOne();
-        assertThat(program.err()).contains("no node leads");
+        assertThat(program.err()).contains("there is no leader");
     }
 
     private static Optional<Response> releaseEverything(Request request) {

@@ -171,7 +171,8 @@ class StatusReportTest {
                         "n3 is not a member: the log has none at 10.0.0.3:7101");
         assertThat(StatusText.render(report))
                 .last()
-                .isEqualTo("the log has a member at 10.0.0.9:7101, which the configuration lacks");
+                .isEqualTo(
+                        "the log has a member at 10.0.0.9:7101, which is missing from the configuration");
         assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .contains("\"member\" : true", "\"member\" : false")
                 .contains("\"members\" : [ \"10.0.0.1:7101\", \"10.0.0.9:7101\" ]");
@@ -191,8 +192,8 @@ class StatusReportTest {
                                 + "      2        1",
                         "n3    10.0.0.3:7403   WAITING     0  -             0  00             0"
                                 + "      2        1",
-                        "n3 waits to be added: raft-lock members add n3 --raft 10.0.0.3:7101"
-                                + " --client 10.0.0.3:7403");
+                        "n3 is waiting to be added: raft-lock members add n3 --raft"
+                                + " 10.0.0.3:7101 --client 10.0.0.3:7403");
         assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
                 .contains("\"state\" : \"JOINING\"");
     }

@@ -51,7 +51,7 @@ class TwoClustersTest {
         n2.stop();
         CapturedProgram shell = n1.shell();
         assertThat(shell.run("recover", "--yes")).isEqualTo(2);
-        assertThat(shell.err()).contains("the cluster still runs on n3 at " + n3.raft);
+        assertThat(shell.err()).contains("the cluster is still running on n3 at " + n3.raft);
         assertThat(n1.cluster()).isEqualTo(n3.cluster());
 
         n1.wipe();
@@ -71,7 +71,7 @@ class TwoClustersTest {
             paused.bind(HostPort.parse(n2.raft).resolve());
             CapturedProgram shell = n1.shell();
             assertThat(shell.run("recover", "--yes")).isEqualTo(2);
-            assertThat(shell.err()).contains("n2 at " + n2.raft + " may still run");
+            assertThat(shell.err()).contains("n2 at " + n2.raft + " may still be running");
             assertThat(n1.run("recover", "--yes", "--ignore-unresponsive")).isZero();
         }
     }
@@ -154,7 +154,8 @@ class TwoClustersTest {
 
         CapturedProgram shell = n2.shell();
         assertThat(shell.run("restore", backup)).isEqualTo(2);
-        assertThat(shell.err()).contains("node n2 runs, and waits for a cluster: stop it first");
+        assertThat(shell.err())
+                .contains("node n2 is running and waiting for a cluster: stop it first");
 
         n2.kill();
         assertThat(n2.run("restore", backup)).isZero();

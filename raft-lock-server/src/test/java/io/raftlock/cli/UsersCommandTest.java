@@ -80,10 +80,10 @@ class UsersCommandTest {
     @Test
     void usersComeGetRightsAndGo() throws Exception {
         assertThat(users("list")).isZero();
-        assertThat(program.out()).contains("there are no users: everybody may use all locks");
+        assertThat(program.out()).contains("there are no users: everyone may use all locks");
         add("ops");
         String secret = add("billing");
-        assertThat(program.err()).contains("added \"billing\"; keep the secret");
+        assertThat(program.err()).contains("added \"billing\"; save the secret");
         assertThat(secret).hasSize(43);
         assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
         assertThat(program.out().strip()).isEqualTo("\"billing\" may acquire \"orders/\"");
@@ -119,10 +119,10 @@ class UsersCommandTest {
         try (RaftLockClient billing = client("billing", secret)) {
             assertThatThrownBy(() -> billing.lock("orders/1").acquire())
                     .isInstanceOf(LockRefusedException.class)
-                    .hasMessageContaining("there is no user \"billing\" with this secret");
+                    .hasMessageContaining("authentication failed for the user \"billing\"");
         }
         assertThat(asBilling("users", "list")).isEqualTo(2);
-        assertThat(program.err()).contains("there is no user \"billing\" with this secret");
+        assertThat(program.err()).contains("authentication failed for the user \"billing\"");
         assertThat(users("remove", "billing")).isZero();
         assertThat(users("remove", "ops")).isEqualTo(2);
         assertThat(program.err()).contains("is the last who may administer");
@@ -138,6 +138,6 @@ class UsersCommandTest {
         assertThat(program.err()).contains("billing.secret cannot be read");
         Files.writeString(folder.resolve("billing.secret"), "\n");
         assertThat(asBilling("backup", folder.resolve("b").toString())).isEqualTo(2);
-        assertThat(program.err()).contains("has to contain one line");
+        assertThat(program.err()).contains("must contain one line");
     }
 }

@@ -42,7 +42,8 @@ final class EmbeddedTestNode implements TestNode {
             clientAddress = "127.0.0.1:" + client.getLocalPort();
             directory = Files.createTempDirectory("raft-lock-test-");
         } catch (IOException failure) {
-            throw new UncheckedIOException("no port or no directory for a test node", failure);
+            throw new UncheckedIOException(
+                    "cannot allocate a port or directory for a test node", failure);
         }
         node = start();
         Runtime.getRuntime().addShutdownHook(atExit);

@@ -44,7 +44,7 @@ public final class InMemoryCluster extends TestCluster {
         try {
             return new MemoryNode();
         } catch (IOException failure) {
-            throw new UncheckedIOException("no port for a test node", failure);
+            throw new UncheckedIOException("cannot allocate a port for a test node", failure);
         }
     }
 

@@ -63,7 +63,7 @@ final class RaftLockExtension implements ParameterResolver, AfterEachCallback, A
         }
         if (!type.isInstance(cluster)) {
             throw new ParameterResolutionException(
-                    "the cluster of this class is a %s: for another one, write @RaftLockTest(%s.class)"
+                    "the cluster of this class is a %s: for a different kind, use @RaftLockTest(%s.class)"
                             .formatted(cluster.getClass().getSimpleName(), type.getSimpleName()));
         }
         return cluster;

@@ -34,7 +34,7 @@ final class JobToken {
         forgetEnded();
         if (job == null || job.hasEnded) {
             throw new IllegalStateException(
-                    "this thread runs no job with the lock \"%s\"; use the name in @SchedulerLock, on the thread of the job"
+                    "this thread is not running a job with the lock \"%s\"; use the name given in @SchedulerLock, on the job's thread"
                             .formatted(name));
         }
         return job.token;

@@ -89,7 +89,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         if (configuration.getLockAtMostFor().isZero()) {
             throw new IllegalArgumentException(
-                    "lockAtMostFor of the lock \"%s\" must be more than zero"
+                    "lockAtMostFor of the lock \"%s\" must be positive"
                             .formatted(configuration.getName()));
         }
         AcquireOptions options = keptFor(configuration.getLockAtMostFor());
@@ -150,7 +150,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException stillRunning) {
             LOG.warn(
-                    "jobs were still running after {} s; their locks stay taken until lockAtMostFor is over",
+                    "jobs were still running after {} s; their locks stay held until lockAtMostFor has elapsed",
                     CLOSE_SECONDS);
         }
     }
@@ -202,7 +202,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
 
         private void warn() {
             LOG.warn(
-                    "the lock \"{}\" had ended before it was unlocked, so its task may have run"
+                    "the lock \"{}\" expired before it was unlocked, so its task may have run"
                             + " elsewhere at the same time: set a longer lockAtMostFor than {}, or"
                             + " extend the lock",
                     lockConfiguration.getName(),

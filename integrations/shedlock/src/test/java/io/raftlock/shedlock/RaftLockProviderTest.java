@@ -184,7 +184,7 @@ class RaftLockProviderTest {
     void aLockWithoutTimeIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> provider.lock(atMost(Duration.ZERO)))
-                .withMessage("lockAtMostFor of the lock \"%s\" must be more than zero", name);
+                .withMessage("lockAtMostFor of the lock \"%s\" must be positive", name);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> provider.lock(atMost(Duration.ofDays(10_000))));
         provider.lock(atMost(LONG)).orElseThrow().unlock();

@@ -66,7 +66,7 @@ enum Dialect {
             case "H2" -> H2;
             default ->
                     throw new SQLFeatureNotSupportedException(
-                            "a TableGuard works with PostgreSQL, MySQL, MariaDB and H2, not with %s; a ColumnGuard may"
+                            "a TableGuard supports PostgreSQL, MySQL, MariaDB and H2, but not %s; try a ColumnGuard"
                                     .formatted(product));
         };
     }

@@ -25,11 +25,13 @@ final class SqlName {
         return require(
                 TABLE,
                 name,
-                "a table is named by letters, digits and underscores, with or without its schema");
+                "a table name must consist of letters, digits and underscores, with an optional"
+                        + " schema");
     }
 
     static SqlName column(String name) {
-        return require(COLUMN, name, "a column is named by letters, digits and underscores");
+        return require(
+                COLUMN, name, "a column name must consist of letters, digits and underscores");
     }
 
     private static SqlName require(Pattern pattern, String name, String rule) {

@@ -14,7 +14,7 @@ public final class StaleTokenException extends RuntimeException {
 
     StaleTokenException(String resource, FencingToken token, long highest) {
         super(
-                "the token %d is stale: a later holder of the lock has shown %d for \"%s\""
+                "the token %d is stale: a later holder of the lock has presented %d for \"%s\""
                         .formatted(token.value(), highest, resource));
         this.resource = resource;
         this.token = token;

@@ -112,7 +112,7 @@ public final class TableGuard {
         Objects.requireNonNull(token, "token");
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "the check protects one transaction, but this connection commits each statement: begin with setAutoCommit(false)");
+                    "the check protects a transaction, but this connection is in auto-commit mode: call setAutoCommit(false) first");
         }
         Dialect dialect = Dialect.of(connection);
         Object key = dialect.key(name);
@@ -135,7 +135,7 @@ public final class TableGuard {
             // second look finds it, except in a snapshot from before.
             if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
                 throw new SQLTransactionRollbackException(
-                        "another transaction checked this lock first: repeat this one",
+                        "another transaction checked this lock first: retry this transaction",
                         SERIALIZATION_FAILURE,
                         insertedMeanwhile);
             }

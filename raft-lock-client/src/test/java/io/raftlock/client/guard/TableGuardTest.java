@@ -63,7 +63,7 @@ class TableGuardTest {
         assertThat(refused.highest()).isEqualTo(new FencingToken(20));
         assertThat(refused)
                 .hasMessage(
-                        "the token 10 is stale: a later holder of the lock has shown 20 for \"orders/42\"");
+                        "the token 10 is stale: a later holder of the lock has presented 20 for \"orders/42\"");
         check(LOCK, 20);
     }
 

@@ -54,7 +54,7 @@ final class DirectControl implements JobControl {
             }
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException(
-                    "this JVM does not let programs catch signals", failure);
+                    "this JVM does not let applications catch signals", failure);
         }
     }
 
@@ -92,7 +92,7 @@ final class DirectControl implements JobControl {
                 handle(each.getKey(), each.getValue());
             }
         } catch (ReflectiveOperationException failure) {
-            throw new IllegalStateException("a signal handler cannot be put back", failure);
+            throw new IllegalStateException("a signal handler cannot be restored", failure);
         }
     }
 }

@@ -120,10 +120,10 @@ final class Supervisor {
         String given = request.getNow("");
         return switch (reason) {
             case FORCED ->
-                    "an operator frees it"
+                    "an operator is force-releasing it"
                             + (given.isEmpty()
                                     ? ""
-                                    : " for the reason " + PrintableText.quoted(given));
+                                    : " with the reason " + PrintableText.quoted(given));
             case LEASE_RAN_OUT -> "its lease was not renewed in time";
             case SESSION_EXPIRED, SESSION_CLOSED, CLIENT_CLOSED -> "its session has ended";
             case MAX_HOLD_REACHED, NO_LONGER_HELD -> "its hold has ended";

@@ -37,7 +37,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
         if (!ctx.channel().isWritable()) {
-            CLOSED.close(ctx.channel(), "it asks for more and does not read its answers");
+            CLOSED.close(ctx.channel(), "it keeps sending requests without reading the responses");
             return;
         }
         if (request.decoderResult().isSuccess() && hasBody(request)) {

@@ -59,7 +59,7 @@ public final class AdminListener implements AutoCloseable {
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
         if (!limit.admit(channel, System.nanoTime())) {
             AdminConnection.CLOSED.close(
-                    channel, "there are %d already".formatted(MAX_CONNECTIONS));
+                    channel, "%d connections are already open".formatted(MAX_CONNECTIONS));
             return;
         }
         HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);

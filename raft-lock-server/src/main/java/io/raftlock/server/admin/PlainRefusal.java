@@ -18,7 +18,7 @@ final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
                 ctx,
                 AdminConnection.text(
                         HttpResponseStatus.BAD_REQUEST,
-                        "this port takes HTTPS alone: begin the address with https://"),
+                        "this port accepts only HTTPS: use an https:// URL"),
                 true);
     }
 

@@ -85,7 +85,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (lacksTls) {
             return new ApiError(
                     ApiError.Code.HTTPS_REQUIRED,
-                    "this port takes HTTPS alone: begin the address with https://");
+                    "this port accepts only HTTPS: use an https:// URL");
         }
         if (request.decoderResult().isSuccess()) {
             return null;
@@ -93,7 +93,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         return request.decoderResult().cause() instanceof TooLongHttpContentException
                 ? new ApiError(
                         ApiError.Code.TOO_LARGE,
-                        "a body may have at most %d bytes".formatted(BoundedBody.MAX_BYTES))
+                        "the body must be at most %d bytes".formatted(BoundedBody.MAX_BYTES))
                 : ApiError.of(HttpRules.Violation.of(request.decoderResult().cause()));
     }
 

@@ -64,7 +64,7 @@ final class ApiError extends RuntimeException {
         return new ApiError(
                 refused.code(),
                 refused.code() == ErrorCode.ALREADY_COMPLETED
-                        ? "the requestId is %d or more below the highest of the session, so its answer is forgotten: count up"
+                        ? "the requestId is %d or more below the session's highest, so its response is no longer stored: use increasing ids"
                                 .formatted(RequestNumber.WINDOW)
                         : refused.message());
     }

@@ -49,7 +49,7 @@ final class BrowserGuard {
                 && !NetUtil.isValidIpV6Address(host)) {
             throw new ApiError(
                     ApiError.Code.UNKNOWN_HOST,
-                    "this node does not go by the name \"%s\": add it to api-hosts, or use an IP address or TLS"
+                    "this node does not accept the host name \"%s\": add it to api-hosts, or use an IP address or TLS"
                             .formatted(host));
         }
     }
@@ -68,7 +68,7 @@ final class BrowserGuard {
         if (!isOwn || !(site.equals("none") || site.equals("same-origin"))) {
             throw new ApiError(
                     ApiError.Code.FOREIGN_ORIGIN,
-                    "pages of other sites may not use this API: call it from a server");
+                    "cross-origin requests are not allowed: call this API from a server");
         }
     }
 

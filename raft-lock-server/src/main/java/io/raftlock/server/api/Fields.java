@@ -69,7 +69,7 @@ final class Fields {
         } catch (JsonProcessingException malformed) {
             JsonLocation at = malformed.getLocation();
             throw ApiError.malformed(
-                    "the body must be one JSON object with each field once"
+                    "the body must be one JSON object without duplicate fields"
                             + (at == null
                                     ? ""
                                     : ": see line %d, column %d"
@@ -141,7 +141,7 @@ final class Fields {
                         "at most %d bytes of UTF-8".formatted(ProtocolLimits.MAX_METADATA_BYTES));
             }
         } catch (CharacterCodingException malformed) {
-            throw wrong(field, "text without unpaired surrogates");
+            throw wrong(field, "a string without unpaired surrogates");
         }
         return text;
     }
@@ -152,7 +152,7 @@ final class Fields {
 
     private static String anyText(String field, JsonNode value) {
         if (!value.isTextual()) {
-            throw wrong(field, "text, in quotes");
+            throw wrong(field, "a string");
         }
         return value.textValue();
     }
@@ -168,7 +168,7 @@ final class Fields {
     List<String> texts(String field, int most) {
         JsonNode list = values.path(field);
         if (has(field) && (!list.isArray() || list.size() > most)) {
-            throw wrong(field, "a list of at most %d texts".formatted(most));
+            throw wrong(field, "a list of at most %d strings".formatted(most));
         }
         return list.valueStream().map(each -> anyText(field, each)).toList();
     }

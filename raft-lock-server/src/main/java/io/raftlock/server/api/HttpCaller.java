@@ -58,7 +58,7 @@ record HttpCaller(String host, String certificateName, @Nullable Login login, St
     private static ApiError unreadable() {
         return new ApiError(
                 ApiError.Code.UNAUTHENTICATED,
-                "cannot read the Authorization header: expected Basic with the name and secret of a user, or Bearer with the admin secret");
+                "cannot read the Authorization header: expected Basic with a user name and secret, or Bearer with the admin secret");
     }
 
     @Override

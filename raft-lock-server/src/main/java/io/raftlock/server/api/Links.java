@@ -60,7 +60,7 @@ final class Links {
                             () ->
                                     new ApiError(
                                             ErrorCode.BUSY,
-                                            "this node serves too many HTTP requests at once: try again, or at another node"))
+                                            "this node is serving too many HTTP requests: try again, or use another node"))
                     .close();
         }
         if (!caller.certificateName().isEmpty() && !leadership.leading()) {
@@ -80,7 +80,7 @@ final class Links {
                 ? noLeader()
                 : new ApiError(
                         ApiError.Code.NOT_LEADER,
-                        "a client certificate cannot be passed on: ask %s, which leads, or use a name and secret"
+                        "a client certificate cannot be forwarded: send the request to the leader %s, or use a user name and secret"
                                 .formatted(leaderId));
     }
 
@@ -91,15 +91,15 @@ final class Links {
                 ? noLeader()
                 : new ApiError(
                         ApiError.Code.NO_LEADER,
-                        ("this node does not reach the leader %s at its client address %s: try"
-                                        + " again, and check that the nodes can connect to each"
-                                        + " other's client addresses")
+                        ("this node cannot reach the leader %s at its client address %s: try"
+                                        + " again, and check that the nodes can connect to each other's"
+                                        + " client addresses")
                                 .formatted(leaderId, address));
     }
 
     static ApiError noLeader() {
         return new ApiError(
                 ApiError.Code.NO_LEADER,
-                "this node reaches no leader: try again, or at another node");
+                "this node cannot reach a leader: try again, or use another node");
     }
 }

@@ -77,7 +77,7 @@ final class LockEndpoints {
         if (waiting >= maxWaiting) {
             throw new ApiError(
                     ErrorCode.BUSY,
-                    "%d acquires wait at this node, which is its limit: try again, or at another node"
+                    "%d acquires are waiting at this node, which is its limit: try again, or use another node"
                             .formatted(waiting));
         }
         waiting++;

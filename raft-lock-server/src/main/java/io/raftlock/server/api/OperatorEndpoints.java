@@ -170,7 +170,9 @@ final class OperatorEndpoints {
         String digits =
                 call.fields()
                         .matching(
-                                field, SESSION_ID, "the id of a session, as /v1/sessions lists it");
+                                field,
+                                SESSION_ID,
+                                "the id of a session, as listed by /v1/sessions");
         return new SessionId(HexFormat.fromHexDigitsToLong(digits));
     }
 

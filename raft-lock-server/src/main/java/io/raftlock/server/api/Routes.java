@@ -109,7 +109,8 @@ final class Routes {
         }
         BrowserGuard.requireJson(request.headers());
         if (!target.rawQuery().isEmpty()) {
-            throw ApiError.malformed("found a query, expected all fields of a POST in its body");
+            throw ApiError.malformed(
+                    "found a query string, expected all fields of a POST in its body");
         }
         return Fields.ofBody(ByteBufUtil.getBytes(request.content()), endpoint.fields());
     }

@@ -89,7 +89,7 @@ final class SessionEndpoints {
         if (largeKeepAlives >= LargeBodies.MAX_AT_ONCE) {
             throw new ApiError(
                     ErrorCode.BUSY,
-                    "this node serves too many large keep-alives at once: try again, or at another node");
+                    "this node is serving too many large keep-alives: try again, or use another node");
         }
         largeKeepAlives++;
         return keepAlive(call.caller(), session, holds)

@@ -85,16 +85,15 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         ByteBuffer bytes = ByteBuffer.wrap(head);
         if (head.length < HEAD_BYTES || bytes.getLong(0) != MAGIC) {
             throw new BackupException(
-                    "%s is %s: use what \"raft-lock backup\" wrote"
+                    "%s is %s: use a file written by \"raft-lock backup\""
                             .formatted(
-                                    file,
-                                    head.length == 0 ? "empty" : "not a backup of raft-lock"));
+                                    file, head.length == 0 ? "empty" : "not a raft-lock backup"));
         }
         int format = Byte.toUnsignedInt(bytes.get(Long.BYTES));
         if (format > FORMAT) {
             throw new BackupException(
-                    ("%s has format %d, but this version knows formats up to %d: restore it with the"
-                                    + " version that made it, or a newer one")
+                    ("%s has format %d, but this version supports formats up to %d: restore it"
+                                    + " with the version that made it, or a newer one")
                             .formatted(file, format, FORMAT));
         }
     }
@@ -125,7 +124,7 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     private static BackupException incomplete(String file, @Nullable Exception cause) {
         return new BackupException(
-                "%s is cut short or damaged: copy it here again, or use an older backup"
+                "%s is truncated or damaged: copy it here again, or use an older backup"
                         .formatted(file),
                 cause);
     }

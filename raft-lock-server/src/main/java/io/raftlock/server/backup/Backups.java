@@ -120,8 +120,8 @@ public final class Backups implements AutoCloseable {
             LOG.warn("A backup cannot be written", failure);
             return new Response.Refused(
                     ErrorCode.CHANGE_REFUSED,
-                    ("the leader has to write the backup to its own disk first, and cannot (%s):"
-                                    + " make room there, or let another node lead")
+                    ("the leader must first write the backup to its own disk, and cannot (%s):"
+                                    + " free up disk space there, or transfer leadership to another node")
                             .formatted(failure.getMessage()));
         }
     }
@@ -129,8 +129,7 @@ public final class Backups implements AutoCloseable {
     private Response part(long id, long offset) {
         SpoolFile file = open.get(id);
         if (file == null || offset < 0 || offset > file.length()) {
-            return new Response.Refused(
-                    ErrorCode.MALFORMED, "this node does not have that backup any more");
+            return new Response.Refused(ErrorCode.MALFORMED, "this node no longer has that backup");
         }
         try {
             return new Response.BackupPart(

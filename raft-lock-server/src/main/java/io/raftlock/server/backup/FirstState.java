@@ -45,9 +45,9 @@ public final class FirstState {
             throws BackupException {
         if (now.isBefore(copied) && above.isEmpty()) {
             throw new BackupException(
-                    ("the clock of this machine (%s) is behind the copy (%s), so new tokens could be"
-                                    + " lower than old ones: correct the clock, or name the highest"
-                                    + " token that your storage has seen with --above")
+                    ("the clock of this machine (%s) is behind the copy (%s), so new tokens could"
+                                    + " be lower than old ones: correct the clock, or pass the highest"
+                                    + " token that your storage has seen to --above")
                             .formatted(now, copied));
         }
         long issued = tokensBefore(now);

@@ -34,7 +34,7 @@ final class ConfigText {
             throw ConfigException.of(
                     file, "does not exist: give the path of a node's configuration", missing);
         } catch (CharacterCodingException binary) {
-            throw ConfigException.of(file, "is not text in UTF-8, expected a YAML file", binary);
+            throw ConfigException.of(file, "is not UTF-8 text, expected a YAML file", binary);
         } catch (IOException unreadable) {
             throw ConfigException.of(
                     file,

@@ -87,7 +87,7 @@ final class ConfigValues {
                 required(
                         DATA_DIR,
                         found.dataDir(),
-                        "a directory for this node alone",
+                        "a directory used only by this node",
                         path -> directory(folder, path));
         List<Member> members = members(found.members());
         ServerConfig.checkMembership(nodeId, members);
@@ -161,7 +161,8 @@ final class ConfigValues {
                         required(
                                 "tls.authority",
                                 entry.authority(),
-                                "a PEM file with the certificate of whoever signs those of nodes",
+                                "a PEM file with the certificate of the CA that signs node"
+                                        + " certificates",
                                 file),
                         optional("tls.mode", entry.mode(), ConfigValues::mode, Tls.Mode.REQUIRED)));
     }
@@ -197,7 +198,7 @@ final class ConfigValues {
     private static Path directory(Path folder, String text) {
         if (INVISIBLE.matcher(text).find()) {
             throw new IllegalArgumentException(
-                    "found %s, expected a path without blanks around it or invisible characters"
+                    "found %s, expected a path without surrounding spaces or invisible characters"
                             .formatted(PrintableText.quoted(text)));
         }
         if (text.startsWith("~")) {
@@ -295,7 +296,7 @@ final class ConfigValues {
         HostPort address = HostPort.parse(text);
         if (address.host().contains("%")) {
             throw new IllegalArgumentException(
-                    "found \"%s\", expected an address that does not name an interface of one machine"
+                    "found \"%s\", expected an address without a machine-specific interface name"
                             .formatted(text));
         }
         return address;

@@ -152,7 +152,7 @@ final class ConfigVariables {
                     && !isUsedByFile(name)
                     && !SERVICE_LINK.matcher(name).matches()) {
                 warnings.add(
-                        "the variable %s sets no key and is ignored: did you mean %s?"
+                        "the variable %s matches no configuration key and is ignored: did you mean %s?"
                                 .formatted(name, String.join(" or ", similar)));
             }
         }

@@ -84,7 +84,7 @@ final class ConfigYaml {
         for (String key : locations.nulls()) {
             if (!key.endsWith("]")) {
                 throw new ConfigException(
-                        key, "found null, expected a value: write one, or leave the key out");
+                        key, "found null, expected a value: set one, or remove the key");
             }
         }
     }
@@ -141,7 +141,7 @@ final class ConfigYaml {
         if (target == String.class) {
             String expected = "expected a single value, not a list or nested keys";
             return ADDRESS_KEY.matcher(key).matches()
-                    ? expected + "; an IPv6 address has to be in quotes, as in \"[::1]:7101\""
+                    ? expected + "; an IPv6 address must be quoted, as in \"[::1]:7101\""
                     : expected;
         }
         return target != null && Collection.class.isAssignableFrom(target)

@@ -67,13 +67,13 @@ public record ServerConfig(
         if (raftAddress.port() != raftPort) {
             throw new ConfigException(
                     "raft-address",
-                    "found port %d, expected %d, where the other members look for this one"
+                    "found port %d, expected %d, the port at which the other members reach this node"
                             .formatted(raftAddress.port(), raftPort));
         }
         if (raftAddress.equals(clientAddress)) {
             throw new ConfigException(
                     "client-address",
-                    "found %s, which is the raft address too: give each its own port"
+                    "found %s, which is also the raft address: give each its own port"
                             .formatted(clientAddress));
         }
         Set<HostPort> taken = new HashSet<>(List.of(raftAddress, clientAddress));
@@ -256,9 +256,12 @@ public record ServerConfig(
 
     Optional<String> unencrypted() {
         return tls.isEmpty()
-                ? Optional.of("takes connections from other machines without TLS")
+                ? Optional.of("accepts connections from other machines without TLS")
                 : tls.filter(each -> each.mode() == Tls.Mode.OPTIONAL)
-                        .map(each -> "takes connections without TLS too, as tls.mode is optional");
+                        .map(
+                                each ->
+                                        "also accepts connections without TLS, because tls.mode is"
+                                                + " optional");
     }
 
     /** Returns a line for each setting that is allowed but probably a mistake. */
@@ -267,11 +270,11 @@ public record ServerConfig(
         if (count == 1) {
             return List.of(
                     "a cluster of 1 member is down whenever its node is, and loses everything with"
-                            + " its disk: have 3 or 5");
+                            + " its disk: use 3 or 5 members");
         }
         if (count % 2 == 0) {
             return List.of(
-                    "a cluster of %d members survives no more failures than one of %d: have 3 or 5"
+                    "a cluster of %d members survives no more failures than one of %d: use 3 or 5 members"
                             .formatted(count, count - 1));
         }
         return List.of();
@@ -281,7 +284,7 @@ public record ServerConfig(
         if (members.isEmpty() || members.size() > MAX_MEMBERS) {
             throw new ConfigException(
                     "members",
-                    "found %d members, expected 1 to %d, best 3 or 5"
+                    "found %d members, expected 1 to %d, preferably 3 or 5"
                             .formatted(members.size(), MAX_MEMBERS));
         }
         Set<String> ids = new HashSet<>();
@@ -293,7 +296,7 @@ public record ServerConfig(
             if (!ids.add(member.id())) {
                 throw new ConfigException(
                         key + ".id",
-                        "found \"%s\" a second time, expected each member to have an id of its own"
+                        "found \"%s\" a second time, expected each member to have a unique id"
                                 .formatted(member.id()));
             }
             requireOwnAddress(key + ".raft", member.raft(), addresses);
@@ -313,7 +316,7 @@ public record ServerConfig(
         if (!taken.add(address)) {
             throw new ConfigException(
                     key,
-                    "found %s, which is an address of this node already: give it its own port"
+                    "found %s, which this node already uses: give it its own port"
                             .formatted(address));
         }
     }

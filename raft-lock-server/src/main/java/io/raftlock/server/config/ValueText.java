@@ -41,12 +41,13 @@ final class ValueText {
     String expand(String found) {
         if (TYPESET_QUOTE.matcher(strip(found)).matches()) {
             throw new IllegalArgumentException(
-                    "found %s, expected the quotes \" or none".formatted(strip(found)));
+                    "found %s, expected straight double quotes (\") or none"
+                            .formatted(strip(found)));
         }
         Matcher wrong = WRONG_VARIABLE.matcher(VARIABLE.matcher(found).replaceAll(""));
         if (wrong.find()) {
             throw new IllegalArgumentException(
-                    "found %s, expected a variable of the environment as in ${NAME}"
+                    "found %s, expected an environment variable as in ${NAME}"
                             .formatted(wrong.group()));
         }
         return VARIABLE.matcher(found)
@@ -57,7 +58,7 @@ final class ValueText {
         String value = environment.apply(variable.group(1));
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException(
-                    "found %s, but the environment has no %s: set it for this process, or write the value"
+                    "found %s, but the environment variable %s is not set: set it for this process, or write the value"
                             .formatted(variable.group(), variable.group(1)));
         }
         return value;

@@ -7,7 +7,7 @@ package io.raftlock.server.format;
 public final class FutureFormatException extends RuntimeException {
     FutureFormatException(String what, int found, int known) {
         super(
-                "%s has format %d, but this version knows formats up to %d: run a newer version"
+                "%s has format %d, but this version supports formats up to %d: run a newer version"
                         .formatted(what, found, known));
     }
 }

@@ -88,8 +88,8 @@ public record ClusterHealth(List<MemberView> members) {
     private static Stream<String> absence(MemberView member) {
         String id = member.member().addresses().id();
         return switch (state(member)) {
-            case AWAITED -> Stream.of(id + " is awaited");
-            case JOINING -> Stream.of(id + " has no vote yet");
+            case AWAITED -> Stream.of(id + " has not joined yet");
+            case JOINING -> Stream.of(id + " is not a voter yet");
             case VOTER, LEAVING ->
                     member.isReachable() ? Stream.empty() : Stream.of(id + " is unreachable");
         };

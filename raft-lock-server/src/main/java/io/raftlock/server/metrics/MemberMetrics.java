@@ -23,7 +23,7 @@ record MemberMetrics(String name, Supplier<ClusterView> view) implements MeterBi
         gauge(
                 registry,
                 "raftlock.awaited.members",
-                "Members that have no vote yet",
+                "Members that are not voters yet",
                 ClusterHealth::awaited);
         gauge(
                 registry,
@@ -38,7 +38,7 @@ record MemberMetrics(String name, Supplier<ClusterView> view) implements MeterBi
         gauge(
                 registry,
                 "raftlock.client.address.mismatches",
-                "Members whose configuration has another client address than the cluster",
+                "Members whose configuration has a client address that differs from the cluster's",
                 health -> health.addressMismatches().size());
     }
 

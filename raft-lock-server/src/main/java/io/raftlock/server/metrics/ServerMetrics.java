@@ -94,10 +94,10 @@ public final class ServerMetrics implements AutoCloseable {
                             "kind",
                             kind.name()));
         }
-        gauge("raftlock.leading", "1 while this node leads", log, node -> isLeading(node));
+        gauge("raftlock.leading", "1 while this node is the leader", log, node -> isLeading(node));
         gauge(
                 "raftlock.has.leader",
-                "1 while this node leads or follows a leader",
+                "1 while this node is the leader or follows one",
                 log,
                 node -> node.leadership().leaderId().isEmpty() ? 0 : 1);
         Gauge.builder("raftlock.version", () -> 1)
@@ -147,20 +147,20 @@ public final class ServerMetrics implements AutoCloseable {
                 holds);
         histogram(
                 "raftlock_list_read_seconds",
-                "How long a list kept entries from being applied",
+                "How long a list request delayed the applying of entries",
                 listReads);
         gauge(
                 "raftlock.list.read.longest.seconds",
-                "The longest read for a list since the start",
+                "The longest read for a list request since the start",
                 longestListReadNanos,
                 nanos -> nanos.doubleValue() / 1e9);
         for (EndReason reason : List.of(EndReason.SESSION_EXPIRED, EndReason.SESSION_CLOSED)) {
-            String help = "Sessions that ended while this node led";
+            String help = "Sessions that ended while this node was the leader";
             String label = reason.name().replace("SESSION_", "");
             endedSessions.put(reason, counter("raftlock.sessions.ended", help, "reason", label));
         }
         for (EndReason reason : List.of(EndReason.MAX_HOLD_REACHED, EndReason.FORCED)) {
-            String help = "Holds taken from living sessions while this node led";
+            String help = "Holds taken from live sessions while this node was the leader";
             lostHolds.put(reason, counter("raftlock.holds.lost", help, "reason", reason.name()));
         }
     }

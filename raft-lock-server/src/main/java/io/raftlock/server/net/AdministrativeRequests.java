@@ -231,7 +231,7 @@ final class AdministrativeRequests {
                 answer(
                         new Response.Refused(
                                 ErrorCode.MALFORMED,
-                                "a request deletes from 1 to %d names"
+                                "a request must delete from 1 to %d names"
                                         .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
             } else if (canPropose(new Command.ForceDelete(names.get(0)))) {
                 ForcedDelete.propose(log, names, result -> deleted(result, delete.reason()));

@@ -43,7 +43,7 @@ final class AuditLog {
                     OneLine.of(to.name()),
                     to.address(),
                     OneLine.of(why),
-                    count < MAX_LINES ? "" : "; further refusals of this minute are not logged");
+                    count < MAX_LINES ? "" : "; further refusals in this minute are not logged");
         }
     }
 

@@ -58,12 +58,12 @@ record Caller(String address, String certificateName, String loginName, String s
     /** Explains why it is no user. */
     String objection() {
         if (hasSecret()) {
-            return "there is no user \"%s\" with this secret: check both, or renew the secret"
+            return "authentication failed for the user \"%s\": check the name and the secret, or renew the secret"
                     .formatted(loginName);
         }
         return certificateName.isEmpty()
-                ? "the cluster serves only its users: give the client credentials"
-                : "the certificate is that of \"%s\", who is no user of the cluster: add this user"
+                ? "the cluster requires authentication: give the client credentials"
+                : "the certificate belongs to \"%s\", who is not a user of the cluster: add this user"
                         .formatted(certificateName);
     }
 }

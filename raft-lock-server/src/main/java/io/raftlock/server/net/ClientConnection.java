@@ -212,7 +212,7 @@ public final class ClientConnection {
 
     private void greet(RequestFrame frame) {
         if (!(frame.request() instanceof Request.Hello hello)) {
-            throw new ProtocolException("the first frame has to be Hello");
+            throw new ProtocolException("the first frame must be Hello");
         }
         greeted = true;
         cancelTimer.run();

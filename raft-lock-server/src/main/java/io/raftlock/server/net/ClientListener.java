@@ -185,9 +185,9 @@ public final class ClientListener implements AutoCloseable {
         if (nowNanos - last >= WARNING_INTERVAL_NANOS
                 && warnedNanos.compareAndSet(last, nowNanos)) {
             LOG.warn(
-                    "closed a new connection from {}, as limits.connections is {} and so many are"
-                            + " open: raise it, or have each program use one client for all its"
-                            + " locks",
+                    "closed a new connection from {}, as limits.connections is {} and that many"
+                            + " are open: raise it, or have each application use one client for"
+                            + " all its locks",
                     refused.remoteAddress(),
                     maxConnections);
         }

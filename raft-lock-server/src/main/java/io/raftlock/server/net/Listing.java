@@ -137,6 +137,6 @@ record Listing(
     private static Response staleCursor() {
         return new Response.Refused(
                 ErrorCode.MALFORMED,
-                "the cursor is not from a page of the present leader: begin the list again");
+                "the cursor is not from the current leader: start the listing again");
     }
 }

@@ -96,7 +96,7 @@ final class Outbox {
 
     private void overflow() {
         if (hasOverflowed.compareAndSet(false, true)) {
-            ClientHandler.CLOSED.close(channel, "it reads its answers too slowly");
+            ClientHandler.CLOSED.close(channel, "it reads its responses too slowly");
         }
     }
 

@@ -10,13 +10,14 @@ import java.util.List;
 /** The text of refusals, for people: what was wrong, and what to do. */
 final class RefusalText {
     static final String ENDED_BY_RESTORE =
-            "the cluster was restored after the session had been opened, which ended it";
+            "the session ended because the cluster was restored after it was opened";
 
     static final String NODE_TOO_OLD =
             "a node of the cluster is too old for this request: upgrade all nodes";
 
     static final String FORMAT_UNKNOWN =
-            "the leader does not know yet whether all nodes know this request; retry a little later";
+            "the leader does not know yet whether all nodes support this request; retry a little"
+                    + " later";
 
     static final String MEMORY_FULL =
             "the cluster has reached its memory limit: release or delete locks, or give its nodes more heap";
@@ -25,7 +26,7 @@ final class RefusalText {
 
     /** Explains why no session is opened for that long after a restore. */
     static String inGracePeriod(long leftMillis) {
-        return "the cluster was restored and grants no locks for another %d s, as clients may still rely on those from before"
+        return "the cluster was restored and grants no locks for another %d s, because earlier leases may not have expired yet"
                 .formatted((leftMillis + 999) / 1000);
     }
 
@@ -51,25 +52,25 @@ final class RefusalText {
             case MALFORMED -> "a value in the request is out of bounds";
             case UNSUPPORTED_VERSION -> "client and node have no protocol version in common";
             case SESSION_EXPIRED -> "the session has expired, was closed, or never existed";
-            case DENIED -> "the secret is not that of the session";
+            case DENIED -> "the secret does not match the session";
             case INVALID_NAME -> "the lock name is not valid";
             case INVALID_TTL -> "the session's TTL is out of bounds";
             case NOT_AVAILABLE -> "the lock is held by another owner";
             case ALREADY_HELD -> "the owner already holds the lock or waits for it";
             case NOT_HOLDER -> "the owner does not hold the lock with this token";
-            case QUEUE_FULL -> "too many owners wait for the lock";
+            case QUEUE_FULL -> "too many owners are waiting for the lock";
             case CANCELLED -> "the acquire was cancelled";
             case ALREADY_COMPLETED ->
-                    "the client has already acknowledged the answer to this request";
+                    "the client has already acknowledged the response to this request";
             case TOO_MANY_REQUESTS -> "the session has too many unacknowledged requests";
             case TOO_MANY_SESSIONS -> "the cluster has the maximum number of sessions";
             case WRONG_KIND ->
                     "the name is in use as another kind of lock, or with another number of permits";
             case DEADLOCK -> "waiting would close a cycle of owners that wait for each other";
-            case UPGRADE_NOT_ALLOWED -> "a reader cannot become the writer";
-            case LIMIT_REACHED -> "the cluster keeps as many of these as it can";
+            case UPGRADE_NOT_ALLOWED -> "a read lock cannot be upgraded to the write lock";
+            case LIMIT_REACHED -> "the cluster has reached its limit for entries of this kind";
             case TOO_MANY_PERMITS -> "the semaphore has fewer permits than the acquire asks for";
-            case CHANGE_REFUSED -> "the members cannot be changed like that now";
+            case CHANGE_REFUSED -> "this membership change is not possible now";
         };
     }
 }

@@ -22,7 +22,7 @@ final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> 
     static RefusedConnection withoutTls() {
         return new RefusedConnection(
                 ErrorCode.UNSUPPORTED_VERSION,
-                "this node takes connections with TLS alone: configure the client for it");
+                "this node accepts only TLS connections: configure TLS in the client");
     }
 
     static RefusedConnection beyondLimit(int maxConnections) {

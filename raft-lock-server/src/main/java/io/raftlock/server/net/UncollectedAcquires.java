@@ -143,7 +143,7 @@ final class UncollectedAcquires {
             return Optional.of(
                     new Response.Refused(
                             ErrorCode.MALFORMED,
-                            "this requestId has asked for %d permits: repeat it unchanged, or use a new one"
+                            "this requestId was used to ask for %d permits: repeat it unchanged, or use a new one"
                                     .formatted(claim.lock().mode().permits())));
         }
         watchIfUncollected(state, key);

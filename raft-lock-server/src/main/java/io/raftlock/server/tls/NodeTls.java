@@ -185,7 +185,7 @@ public final class NodeTls implements AutoCloseable {
                     identity.key().getAlgorithm());
         } catch (CertificateException refused) {
             throw new IllegalArgumentException(
-                    "the other nodes would refuse this one: it %s, as %s and %s say"
+                    "the other nodes would refuse this one: it %s, according to %s and %s"
                             .formatted(
                                     refused.getMessage(),
                                     settings.certificate(),

@@ -65,7 +65,7 @@ public final class TlsLinks {
                             node,
                             TlsFailure.sentence(handshake.cause())
                                     + (isClosed
-                                            ? ", as a node does that is starting, stopping or without TLS"
+                                            ? ", as a node does when it is starting, stopping or has no TLS"
                                             : ""));
                 }
             }

@@ -46,7 +46,7 @@ public final class TrialAuthority {
     public TrialAuthority(Identity own) {
         if (!own.key().getAlgorithm().equals("EC")) {
             throw new IllegalArgumentException(
-                    "found an authority with a key of kind %s, expected one that this command made"
+                    "found a CA with a key of type %s, expected a CA created by this command"
                             .formatted(own.key().getAlgorithm()));
         }
         this.own = own;

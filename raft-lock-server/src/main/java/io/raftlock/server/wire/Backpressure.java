@@ -38,7 +38,7 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
     }
 
     private void stalled(Channel channel) {
-        log.close(channel, "it has not read its answers for %d s".formatted(STALL_SECONDS));
+        log.close(channel, "it has not read its responses for %d s".formatted(STALL_SECONDS));
     }
 
     @Override

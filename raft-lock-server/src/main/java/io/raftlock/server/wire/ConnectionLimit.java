@@ -54,7 +54,8 @@ public final class ConnectionLimit {
         if (evicted != null) {
             log.close(
                     evicted.channel(),
-                    "all %d are in use, and this caller is unknown".formatted(most));
+                    "all %d connections are in use, and this one is unauthenticated"
+                            .formatted(most));
         }
         return true;
     }

@@ -56,7 +56,7 @@ public final class ConnectionLog {
                     port,
                     channel.remoteAddress(),
                     OneLine.of(reason),
-                    count < MAX_LINES ? "" : "; further ones of this minute are not logged");
+                    count < MAX_LINES ? "" : "; further ones in this minute are not logged");
         }
     }
 

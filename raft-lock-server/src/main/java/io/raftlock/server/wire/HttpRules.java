@@ -152,14 +152,16 @@ public final class HttpRules extends ChannelDuplexHandler {
         if (!codings.isEmpty()
                 && (isHttp10(request) || !String.join(",", codings).equalsIgnoreCase("chunked"))) {
             return new Violation(
-                    "the only Transfer-Encoding is \"chunked\", with HTTP/1.1: use that or Content-Length");
+                    "the only supported Transfer-Encoding is \"chunked\", with HTTP/1.1: use that"
+                            + " or Content-Length");
         }
         if (!isHttp10(request)
                 && !headers.getAll(HttpHeaderNames.EXPECT).stream()
                         .allMatch("100-continue"::equalsIgnoreCase)) {
             return new Violation(
                     HttpResponseStatus.EXPECTATION_FAILED,
-                    "the only expectation is \"100-continue\": leave out the Expect header");
+                    "the only supported expectation is \"100-continue\": leave out the Expect"
+                            + " header");
         }
         return null;
     }

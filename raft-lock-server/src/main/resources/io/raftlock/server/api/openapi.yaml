@@ -5,9 +5,9 @@ info:
   description: |
     Distributed locks with fencing tokens. Any node serves any request.
 
-    Status 504 and a broken connection leave the outcome unknown. Repeat the request unchanged, at any node.
-    Tokens are text, as they exceed what JavaScript's numbers hold. Later versions may add fields to answers,
-    and values to the lists under x-extensible-enum.
+    After status 504 or a broken connection, the outcome is unknown: retry the request unchanged, at any node.
+    Tokens are strings, because they exceed the precision of JavaScript numbers. Later versions may add fields to
+    responses, and values to the lists under x-extensible-enum.
 servers:
   - url: /
 security:
@@ -34,7 +34,7 @@ paths:
     post:
       operationId: keepAlive
       summary: Keep a session alive, and check its holds
-      description: The session lives for its TTL from the moment at which this request was sent.
+      description: The session stays alive for its TTL, counted from when this request was sent.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/KeepAlive"}}}
@@ -62,10 +62,10 @@ paths:
       operationId: acquire
       summary: Acquire a lock
       description: >-
-        When waitMillis is over, the acquire leaves the queue (NOT_AVAILABLE), or stays in it with keepPlace
-        (STILL_WAITING). After STILL_WAITING or a hang-up, a repeat at any node within 5 s has the old place;
-        otherwise the wait ends, and a grant that was not collected passes on. An acquire of more
-        permits than its semaphore has is refused with TOO_MANY_PERMITS, also if a resize causes that during the wait.
+        When waitMillis has elapsed, the acquire leaves the queue (NOT_AVAILABLE), or stays in it with keepPlace
+        (STILL_WAITING). After STILL_WAITING or a disconnect, a retry at any node within 5 s keeps its position;
+        otherwise the wait ends, and a grant that was not collected passes to the next waiter. An acquire of more
+        permits than its semaphore has is refused with TOO_MANY_PERMITS, even if a resize causes that during the wait.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Acquire"}}}
@@ -78,7 +78,7 @@ paths:
   /v1/cancel:
     post:
       operationId: cancel
-      summary: Undo an acquire, whether it waits, holds, or has yet to arrive
+      summary: Cancel an acquire, whether it is waiting, was granted, or has not arrived yet
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Cancel"}}}
@@ -91,7 +91,7 @@ paths:
   /v1/extend:
     post:
       operationId: extend
-      summary: Set another end for a hold
+      summary: Change when a hold expires
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Extend"}}}
@@ -182,7 +182,7 @@ paths:
   /v1/graph:
     get:
       operationId: describeWaits
-      summary: Show the locks that have waiters, the longest queue first
+      summary: Show the locks that have waiters, longest queue first
       parameters:
         - $ref: "#/components/parameters/prefix"
       responses:
@@ -194,8 +194,8 @@ paths:
   /v1/force-release:
     post:
       operationId: forceRelease
-      summary: Take a lock from its holder
-      description: Needs the right to free the lock, or the admin secret. The hold ends after the grace period.
+      summary: Release a lock by force
+      description: Requires the "free" right for the lock, or the admin secret. The hold ends after the grace period.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ForceRelease"}}}
@@ -209,7 +209,7 @@ paths:
     post:
       operationId: endSession
       summary: End the session of another client
-      description: For administrators.
+      description: Requires the "administer" right, or the admin secret.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/EndSession"}}}
@@ -232,7 +232,7 @@ paths:
   /v1/cluster:
     get:
       operationId: describeCluster
-      summary: Show leader and members as this node knows them
+      summary: Show this node's view of the leader and the members
       description: Needs neither credentials nor a leader.
       responses:
         "200":
@@ -243,7 +243,7 @@ paths:
   /v1/activity:
     get:
       operationId: describeActivity
-      summary: Show what this node has measured lately
+      summary: Show this node's recent measurements
       description: Needs neither credentials nor a leader.
       parameters:
         - $ref: "#/components/parameters/after"
@@ -256,7 +256,7 @@ paths:
   /health:
     get:
       operationId: checkHealth
-      summary: Tell whether this node leads or knows the leader
+      summary: Report whether this node is the leader or knows the leader
       description: For load balancers. Ignores credentials and the Host header. Without a leader the status is 503.
       security: []
       responses:
@@ -268,8 +268,8 @@ paths:
 
 components:
   securitySchemes:
-    user: {type: http, scheme: basic, description: Name and secret of a user}
-    certificate: {type: mutualTLS, description: The certificate of a user. Only the leader accepts it}
+    user: {type: http, scheme: basic, description: User name and secret}
+    certificate: {type: mutualTLS, description: A user's client certificate. Only the leader accepts it}
     adminSecret: {type: http, scheme: bearer, description: "The nodes' admin-secret, to inspect and to administer"}
 
   parameters:
@@ -277,7 +277,7 @@ components:
     token: {name: token, in: query, required: true, schema: {$ref: "#/components/schemas/Token"}}
     id: {name: id, in: query, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
     prefix: {name: prefix, in: query, schema: {type: string, maxLength: 512}}
-    cursor: {name: cursor, in: query, description: From the page before, schema: {type: string}}
+    cursor: {name: cursor, in: query, description: The cursor of the previous page, schema: {type: string}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     after:
       name: after
@@ -290,7 +290,7 @@ components:
       description: The request had no effect
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Unsettled:
-      description: Repeat the request. With 503 this attempt had no effect; otherwise its outcome is unknown
+      description: Retry the request. With 503 this attempt had no effect; otherwise its outcome is unknown
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
 
   schemas:
@@ -300,14 +300,14 @@ components:
       maxLength: 512
       description: "At most 512 bytes of UTF-8, without control characters"
     Token: {type: string, pattern: "^[0-9]{1,19}$", description: "A fencing token. Compare tokens as numbers"}
-    SessionId: {type: string, pattern: "^[0-9a-f]{1,16}$", description: "Names a session in lists"}
-    SessionKey: {type: string, description: "Opaque and secret: whoever has it speaks for the session"}
-    Hold: {type: string, description: "Opaque. Names a hold in the requests of its session"}
+    SessionId: {type: string, pattern: "^[0-9a-f]{1,16}$", description: "Identifies a session in lists"}
+    SessionKey: {type: string, description: "Opaque and secret: anyone who has it can act for the session"}
+    Hold: {type: string, description: "Opaque. Identifies a hold in the requests of its session"}
     RequestId:
       type: integer
       minimum: 1
       maximum: 2147483647
-      description: "Count up within a session, and keep the number for a retry. The last 2,000 can be repeated"
+      description: "Increase it for each request of a session, and reuse it for a retry. The last 2,000 can be retried"
     Mode: {type: string, enum: [mutex, read, write, semaphore], default: mutex}
     Text: {type: string, maxLength: 1024, description: "At most 1,024 bytes of UTF-8"}
     Cursor: {type: [string, "null"], description: "For the next page; null after the last. Any page can be empty"}
@@ -321,14 +321,14 @@ components:
           minimum: 500
           maximum: 86400000
           default: 30000
-          description: "Within the bounds that the nodes set"
-        client: {$ref: "#/components/schemas/Text", description: "Name of the program; http if left out"}
-        host: {$ref: "#/components/schemas/Text", description: "The caller's address if left out"}
+          description: "Must be within the limits configured on the nodes"
+        client: {$ref: "#/components/schemas/Text", description: "Name of the application. Defaults to http"}
+        host: {$ref: "#/components/schemas/Text", description: "Defaults to the caller's address"}
         pid: {type: integer, format: int64, minimum: 0}
         secret:
           type: string
           pattern: "^[0-9a-f]{32}$"
-          description: "128 random bits. A retry with them gets the same session"
+          description: "128 random bits. A retry with the same secret gets the same session"
     KeepAlive:
       type: object
       required: [session]
@@ -353,16 +353,16 @@ components:
         waitMillis: {type: integer, minimum: 0, maximum: 300000, default: 0}
         keepPlace:
           type: boolean
-          description: "Stay in the queue when waitMillis is over, for a repeat of this request within 5 s"
+          description: "Stay in the queue after waitMillis, so that a retry of this request within 5 s keeps its position"
         maxHoldMillis:
           type: integer
           format: int64
           minimum: 0
           maximum: 315360000000
-          description: "After which the hold ends in any case; 0 for no limit"
+          description: "The hold expires after this time, even if the session is alive; 0 for no limit"
         metadata: {$ref: "#/components/schemas/Text", description: "Shown with the holder"}
         mode: {$ref: "#/components/schemas/Mode"}
-        permits: {type: integer, minimum: 1, maximum: 1000000, description: "Wanted of a semaphore; above limit only if it was resized"}
+        permits: {type: integer, minimum: 1, maximum: 1000000, description: "Permits to acquire from a semaphore; may exceed limit only if the semaphore was resized"}
         limit: {type: integer, minimum: 1, maximum: 1000000, description: "Permits that the semaphore has, unless it was resized"}
     Cancel:
       type: object
@@ -373,7 +373,7 @@ components:
         requestId: {$ref: "#/components/schemas/RequestId"}
         acquireId: {$ref: "#/components/schemas/RequestId", description: "The requestId of the acquire"}
         name: {$ref: "#/components/schemas/Name"}
-        mode: {$ref: "#/components/schemas/Mode", description: "Not needed: the acquire ends whatever its mode"}
+        mode: {$ref: "#/components/schemas/Mode", description: "Not needed: the acquire is cancelled regardless of its mode"}
     Extend:
       type: object
       required: [session, requestId, hold, holdMillis]
@@ -382,7 +382,7 @@ components:
         session: {$ref: "#/components/schemas/SessionKey"}
         requestId: {$ref: "#/components/schemas/RequestId"}
         hold: {$ref: "#/components/schemas/Hold"}
-        holdMillis: {type: integer, format: int64, minimum: 1, maximum: 315360000000, description: "From now on"}
+        holdMillis: {type: integer, format: int64, minimum: 1, maximum: 315360000000, description: "Counted from now"}
     Release:
       type: object
       required: [session, requestId, hold]
@@ -397,8 +397,8 @@ components:
       additionalProperties: false
       properties:
         name: {$ref: "#/components/schemas/Name"}
-        token: {$ref: "#/components/schemas/Token", description: "Of the hold, so that a retry spares the next"}
-        sessionId: {$ref: "#/components/schemas/SessionId", description: "Of the holder. Needed if several holds share the token"}
+        token: {$ref: "#/components/schemas/Token", description: "The token of the hold, so that a retry cannot release a later hold"}
+        sessionId: {$ref: "#/components/schemas/SessionId", description: "The holder's session. Required if several holds share the token"}
         graceMillis: {type: integer, minimum: 0, maximum: 3600000, default: 0}
         reason: {$ref: "#/components/schemas/Text"}
     EndSession:
@@ -427,8 +427,8 @@ components:
         leftMillis:
           type: [integer, "null"]
           format: int64
-          description: "Until the hold ends by itself; null for no limit"
-        recalled: {type: boolean, description: "An operator takes the lock away: finish and release"}
+          description: "Time until the hold expires; null for no limit"
+        recalled: {type: boolean, description: "An operator is force-releasing the lock: finish the work and release it"}
     KeptAlive:
       type: object
       required: [held, lost]
@@ -456,18 +456,18 @@ components:
       required: [session, client, metadata, permits, token, lastToken, cached, heldMillis, leftMillis]
       additionalProperties: true
       properties:
-        session: {type: [string, "null"], description: "Its id; null for a reservation"}
+        session: {type: [string, "null"], description: "The session id; null for a reservation"}
         client: {$ref: "#/components/schemas/Client"}
         metadata: {type: string}
         permits: {type: integer}
         token: {$ref: "#/components/schemas/Token"}
-        lastToken: {$ref: "#/components/schemas/Token", description: "Above token if the lock is cached"}
+        lastToken: {$ref: "#/components/schemas/Token", description: "Greater than token if the lock is cached"}
         cached: {type: boolean}
-        heldMillis: {type: [integer, "null"], format: int64, description: "Since the grant; null if unknown"}
+        heldMillis: {type: [integer, "null"], format: int64, description: "Time since the grant; null if unknown"}
         leftMillis:
           type: [integer, "null"]
           format: int64
-          description: "Until the hold ends by itself; null for no limit"
+          description: "Time until the hold expires; null for no limit"
     Waiter:
       type: object
       required: [session, client, metadata, permits]
@@ -480,7 +480,7 @@ components:
         waitedMillis:
           type: [integer, "null"]
           format: int64
-          description: "Since the present leader first heard of the wait; null if it has not"
+          description: "Time since the current leader first saw this wait; null if it has not"
     Lock:
       type: object
       required: [name, state, kind, holders, holderCount, waiters, waiterCount]
@@ -490,9 +490,9 @@ components:
         state: {type: string, x-extensible-enum: [free, held, cached, reserved, awaited], description: "So far: free, held, cached, reserved, awaited"}
         kind: {type: [string, "null"], x-extensible-enum: [mutex, read-write, semaphore, latch, null], description: "So far: mutex, read-write, semaphore, latch, null"}
         limit: {type: integer, description: "Permits of a semaphore, or count of a latch. Not in lists"}
-        holders: {type: array, items: {$ref: "#/components/schemas/Holder"}, description: "The oldest ones"}
+        holders: {type: array, items: {$ref: "#/components/schemas/Holder"}, description: "The oldest holders"}
         holderCount: {type: integer}
-        waiters: {type: array, items: {$ref: "#/components/schemas/Waiter"}, description: "The first ones, in order"}
+        waiters: {type: array, items: {$ref: "#/components/schemas/Waiter"}, description: "The first waiters, in queue order"}
         waiterCount: {type: integer}
     LockPage:
       type: object
@@ -517,7 +517,7 @@ components:
         client: {$ref: "#/components/schemas/Client"}
         user: {type: string}
         ttlMillis: {type: integer}
-        silentMillis: {type: [integer, "null"], description: "Since the leader last heard it; null if it has not yet"}
+        silentMillis: {type: [integer, "null"], description: "Time since the leader last heard from the session; null if it has not yet"}
         holds: {type: integer}
         waits: {type: integer}
     SessionLocks:
@@ -526,7 +526,7 @@ components:
       additionalProperties: true
       properties:
         locks: {type: array, items: {$ref: "#/components/schemas/Lock"}}
-        complete: {type: boolean, description: "False if the session has more than fit into an answer"}
+        complete: {type: boolean, description: "False if the session has more locks than fit in one response"}
     SessionPage:
       type: object
       required: [sessions, cursor]
@@ -557,7 +557,7 @@ components:
         raft: {type: string}
         client: {type: string}
         state: {type: string, x-extensible-enum: [VOTER, AWAITED, JOINING, LEAVING], description: "So far: VOTER, AWAITED, JOINING, LEAVING"}
-        reachable: {type: boolean, description: "Whether it answers this node"}
+        reachable: {type: boolean, description: "Whether this node can reach it"}
     Cluster:
       type: object
       required:
@@ -565,7 +565,7 @@ components:
       additionalProperties: true
       properties:
         name: {type: string}
-        node: {type: string, description: "Id of the node that answers"}
+        node: {type: string, description: "Id of the node that responds"}
         role: {type: string}
         term: {type: integer, format: int64}
         leader: {type: [string, "null"]}
@@ -573,7 +573,7 @@ components:
         hasAdminSecret: {type: boolean}
         clusterId: {type: [string, "null"], description: "Random id of the cluster; null until the node is a member"}
         failureTolerance: {type: integer, description: "How many more voters may fail, as this node sees it"}
-        configuredFailureTolerance: {type: integer, description: "The same when all members run and vote"}
+        configuredFailureTolerance: {type: integer, description: "The failure tolerance when all members are running voters"}
         warnings: {type: array, items: {type: string}}
     Health:
       type: object
@@ -587,11 +587,11 @@ components:
       additionalProperties: true
       properties:
         version: {type: string}
-        nowMillis: {type: integer, format: int64, description: "The node's time of day"}
+        nowMillis: {type: integer, format: int64, description: "The node's wall-clock time"}
         peers:
           type: object
           additionalProperties: {type: boolean}
-          description: "Whether each other voter answers; empty unless this node leads"
+          description: "Whether each other voter is reachable; empty unless this node is the leader"
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}}
     Sample:
       type: object
@@ -636,5 +636,5 @@ components:
         code:
           type: string
           pattern: "^[A-Z_]+$"
-          description: "For programs, such as NOT_AVAILABLE or SESSION_EXPIRED"
-        message: {type: string, description: "For people"}
+          description: "Machine-readable, such as NOT_AVAILABLE or SESSION_EXPIRED"
+        message: {type: string, description: "Human-readable"}

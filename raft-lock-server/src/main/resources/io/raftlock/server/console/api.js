@@ -43,7 +43,7 @@ async function call(path, body, credentials) {
         });
         answer = await response.json();
     } catch {
-        throw new ApiError(0, 'the node gives no answer');
+        throw new ApiError(0, 'the node does not respond');
     }
     if (!response.ok) throw new ApiError(response.status, answer.message ?? `status ${response.status}`);
     return answer;

@@ -100,7 +100,7 @@ function view() {
 
 function whyNothing() {
     if (!content.failure) return empty('Loading…');
-    if (content.failure.status === 401) return empty('Locks and sessions are shown to users only. ', signInButton());
+    if (content.failure.status === 401) return empty('Only signed-in users can see locks and sessions. ', signInButton());
     return empty(sentence(content.failure.message));
 }
 

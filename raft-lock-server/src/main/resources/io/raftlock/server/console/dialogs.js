@@ -66,8 +66,8 @@ function release({ name, token, sessionId, who }) {
         consequence: [
             'It is held by ',
             foreign(who),
-            ` with token ${token}. The holder is told first. `,
-            'If it works on regardless, only fencing tokens protect the data.',
+            ` with token ${token}. The holder is notified first. `,
+            'If it keeps working anyway, only fencing tokens protect the data.',
         ],
         verb: 'Release',
         hasGrace: true,
@@ -75,14 +75,14 @@ function release({ name, token, sessionId, who }) {
     return confirm(texts, async (reason) => {
         const graceMillis = Number(byId('grace').value);
         await post('force-release', { name, token, sessionId, graceMillis, reason });
-        return `The hold with token ${token} is to end ${graceMillis ? `after ${duration(graceMillis)}` : 'now'}.`;
+        return `The hold with token ${token} will end ${graceMillis ? `after ${duration(graceMillis)}` : 'now'}.`;
     });
 }
 
 function endSession({ id, who }) {
     const texts = {
         question: `End session ${id}?`,
-        consequence: ['All holds and waits of ', foreign(who), ' end, without time to finish.'],
+        consequence: ['All holds and waits of ', foreign(who), ' will end immediately, with no time to finish.'],
         verb: 'End session',
         hasGrace: false,
     };

@@ -26,7 +26,7 @@ export const graph = {
         if (locks.length === 0) return card(null, empty('No lock with waiters was found.'), partial);
         const trees = forest(cyclesFirst(locks).slice(0, LOCKS_DRAWN));
         return [
-            card('Who holds up whom', drawing(trees, byId('view').clientWidth - FRAME), partial),
+            card('Who is blocking whom', drawing(trees, byId('view').clientWidth - FRAME), partial),
             card(
                 'Locks with waiters',
                 table('Locks with waiters', locks, ({ name }) => name, [...LOCK_COLUMNS, column('In line', inLine)]),

@@ -37,7 +37,7 @@ export const locks = {
         card(
             null,
             rows.length > 0
-                ? table('Locks, the oldest first', rows, ({ name }) => name, LOCK_COLUMNS)
+                ? table('Locks, oldest first', rows, ({ name }) => name, LOCK_COLUMNS)
                 : noLocks(parameters, next),
         ),
         pager('locks', parameters, next),
@@ -47,7 +47,7 @@ export const locks = {
 function noLocks({ prefix, cursor }, next) {
     if (next) {
         return empty(
-            'None so far: the next page searches on.',
+            'None so far: the search continues on the next page.',
             prefix ? [' Or open ', lockLink({ name: prefix }), '.'] : null,
         );
     }
@@ -59,7 +59,7 @@ export const lock = {
     title: ({ name }) => printable(name || 'Lock'),
     load: ({ name }) => get('lock', { name }),
     render(found, parameters, caller) {
-        if (found.state === 'free') return card(null, empty('This lock is free, and nobody waits for it.'));
+        if (found.state === 'free') return card(null, empty('This lock is free, and nobody is waiting for it.'));
         const limit = { semaphore: 'Permits', latch: 'Count' }[found.kind];
         return [
             tiles({

@@ -32,7 +32,7 @@ function frame(queues, { cluster, peers, samples }) {
             Sessions: last ? count(last.counts.sessions) : NONE,
             'Locks held': last ? count(last.counts.holds) : NONE,
             Waiters: last ? count(last.counts.waiters) : NONE,
-            'Grants a second': last ? rounded(last.perSecond.granted) : NONE,
+            'Grants per second': last ? rounded(last.perSecond.granted) : NONE,
         }),
         html('div', { class: 'columns' }, card('Longest queues', queues), card('Members', members(cluster, peers))),
         html(
@@ -53,10 +53,10 @@ export function trouble({ cluster, peers }) {
         !cluster.leader &&
             banner(
                 'bad',
-                `${cluster.node} knows no leader.`,
+                `${cluster.node} knows of no leader.`,
                 'An election is under way, a majority is down, or this node is cut off.',
             ),
-        down.length > 0 && banner('warn', `${cluster.node} does not reach ${down.join(', ')}.`, outlook(cluster)),
+        down.length > 0 && banner('warn', `${cluster.node} cannot reach ${down.join(', ')}.`, outlook(cluster)),
         ...cluster.warnings.map((warning) => banner('warn', 'Warning.', sentence(warning))),
     ].filter(Boolean);
     return banners.length > 0 ? banners : null;
@@ -68,7 +68,7 @@ function outlook({ leader, failureTolerance }) {
 }
 
 export function allClear({ cluster }) {
-    const voters = cluster.members.length > 1 && 'All voters answer.';
+    const voters = cluster.members.length > 1 && 'All voters are reachable.';
     if (cluster.leader === cluster.node) return banner('good', `${cluster.leader} leads.`, voters);
     return banner('good', `${cluster.node} follows ${cluster.leader}.`, [
         voters,
@@ -106,7 +106,7 @@ function plots(cluster) {
         lines: Object.fromEntries(names.map((name) => [name, (sample) => sample[kind][name]])),
     });
     return [
-        amounts('Requests a second', 'perSecond', ['granted', 'queued', 'refused']),
+        amounts('Requests per second', 'perSecond', ['granted', 'queued', 'refused']),
         times('Time to acquire', 'acquire', onLeader),
         times('Time held', 'hold', onLeader),
         amounts('In use', 'counts', ['holds', 'waiters', 'sessions']),

@@ -29,8 +29,8 @@ export const session = {
         if (!any) return card(null, empty('This session has ended, or has no lock that you may inspect.'), partial);
         return [
             html('p', {}, client(any.client), partial),
-            section('Holds', holds, HOLD_COLUMNS, 'It holds no lock.'),
-            section('Waits', waits, WAIT_COLUMNS, 'It waits for no lock.'),
+            section('Holds', holds, HOLD_COLUMNS, 'It holds no locks.'),
+            section('Waits', waits, WAIT_COLUMNS, 'It is not waiting for any lock.'),
         ];
     },
 };

@@ -157,7 +157,7 @@ class ApiPortTest {
                     """
         POST /v1/open-session | ''                              | 400 | JSON object
         POST /v1/open-session | {} {}                           | 400 | column
-        POST /v1/open-session | {"pid":1,"pid":2}               | 400 | each field once
+        POST /v1/open-session | {"pid":1,"pid":2}               | 400 | duplicate fields
         POST /v1/open-session | {"ttl":5}                       | 400 | expected only ttlMillis
         POST /v1/open-session | {"ttlMillis":1e4}               | 400 | whole number
         POST /v1/open-session | {"ttlMillis":30000.0}           | 400 | decimal point
@@ -177,7 +177,7 @@ class ApiPortTest {
         POST /v1/acquire      | {$,"name":"a","limit":2}        | 400 | semaphore
         POST /v1/release      | {$,"hold":"abc"}                | 400 | /v1/acquire
         POST /v1/keep-alive   | {"holds":"abc"}                 | 400 | a list
-        POST /v1/force-release | {"name":"a","token":5}         | 400 | in quotes
+        POST /v1/force-release | {"name":"a","token":5}         | 400 | a string
         POST /v1/force-release | {"name":"a","token":"0"}       | 400 | fencing token
         GET /v1/lock?name=%ff | ''                              | 400 | percent-encoded
         GET /v1/lock?name=%f  | ''                              | 400 | percent-encoded

@@ -101,7 +101,7 @@ class ExamplesTest {
         Programs.Result result = run(file(example), "x".repeat(600));
 
         assertThat(result.exitCode()).isOne();
-        assertThat(result.output()).contains("a lock name may have at most").doesNotContain("step");
+        assertThat(result.output()).contains("a lock name must be at most").doesNotContain("step");
     }
 
     @Test

@@ -61,20 +61,20 @@ class BackupTest {
     void aFileThatIsCutShortOrChangedIsRefused() throws IOException {
         for (int length = 9; length < content.length; length++) {
             Files.write(file, Arrays.copyOf(content, length));
-            requireRefused("is cut short or damaged");
+            requireRefused("is truncated or damaged");
         }
         for (int at = 9; at < content.length; at++) {
             byte[] changed = content.clone();
             changed[at] ^= 4;
             Files.write(file, changed);
-            requireRefused("is cut short or damaged");
+            requireRefused("is truncated or damaged");
         }
     }
 
     @Test
     void aFileOfAnotherProgramIsRefused() throws IOException {
         Files.writeString(file, "SQLite format 3 and some more bytes");
-        requireRefused("is not a backup of raft-lock");
+        requireRefused("is not a raft-lock backup");
         Files.write(file, new byte[0]);
         requireRefused("is empty");
     }
@@ -83,7 +83,7 @@ class BackupTest {
     void aBackupOfALaterVersionIsRefused() throws IOException {
         content[8]++;
         Files.write(file, content);
-        requireRefused("has format 2, but this version knows formats up to 1");
+        requireRefused("has format 2, but this version supports formats up to 1");
     }
 
     private void requireRefused(String why) {

@@ -113,7 +113,9 @@ class BackupsTest {
     void aDiskWithoutRoomIsNotFilledUp() throws Exception {
         try (Backups backups = backups(Long.MAX_VALUE, LONG)) {
             Response.Refused refused = (Response.Refused) ask(backups, 0, 0);
-            assertThat(refused.message()).contains("MiB are free").contains("make room there");
+            assertThat(refused.message())
+                    .contains("MiB are free")
+                    .contains("free up disk space there");
         }
     }
 

@@ -160,12 +160,12 @@ class ConfigLoaderTest {
         String tls = "tls: {certificate: c, key: k, authority: a}\n";
 
         assertThat(load(VALID).exposure()) // It listens to nodes on all interfaces.
-                .contains("takes connections from other machines without TLS");
+                .contains("accepts connections from other machines without TLS");
         assertThat(load(VALID.replace("0.0.0.0", "127.0.0.1")).exposure()).isEmpty();
         assertThat(load(VALID + "insecure: true\n").exposure()).isEmpty();
         assertThat(load(VALID + tls).exposure()).isEmpty();
         assertThat(load(VALID + tls.replace("}", ", mode: optional}")).exposure())
-                .contains("takes connections without TLS too, as tls.mode is optional");
+                .contains("also accepts connections without TLS, because tls.mode is optional");
     }
 
     @Test
@@ -194,7 +194,7 @@ class ConfigLoaderTest {
                 .singleElement()
                 .asString()
                 .contains("cluster of " + count + " member")
-                .contains("have 3 or 5");
+                .contains("use 3 or 5 members");
     }
 
     @Test
@@ -206,7 +206,8 @@ class ConfigLoaderTest {
         }
 
         assertRefused(
-                yaml.toString(), ":3: members: found 10 members, expected 1 to 9, best 3 or 5");
+                yaml.toString(),
+                ":3: members: found 10 members, expected 1 to 9, preferably 3 or 5");
     }
 
     @ParameterizedTest
@@ -222,13 +223,13 @@ class ConfigLoaderTest {
                     cluster: test            | node-id: n2                  | :2: Duplicate field 'node-id'
                     node-id: n1              | cluster2: 1                  | unknown key
                     node-id: n1              | 'node-id:'                   | :1: node-id: missing, expected the id of one of the members
-                    data-dir: data           | '# none'                     | : data-dir: missing, expected a directory for this node alone
+                    data-dir: data           | '# none'                     | : data-dir: missing, expected a directory used only by this node
                     data-dir: data           | data-dir: ~/data             | :3: data-dir: found "~/data", expected a path without ~, such as /home/me/data
                     node-id: n1              | node-id: n9                  | :1: node-id: found "n9", expected the id of one of the members, which are n1, n2, n3
                     node-id: n1              | 'node-id: a b'               | :1: node-id: found "a b", expected 1 to 64 letters
                     node-id: n1              | 'node-id: [n1]'              | :1: node-id: expected a single value, not a list or nested keys
-                    raft-address: 0.0.0.0    | 'raft-address: [::1]'        | :4: raft-address: expected a single value, not a list or nested keys; an IPv6 address has to be in quotes, as in "[::1]:7101"
-                    '"127.0.0.1:7102"'       | '[::1]:7102'                 | :8: members[1].raft: expected a single value, not a list or nested keys; an IPv6 address has to be in quotes
+                    raft-address: 0.0.0.0    | 'raft-address: [::1]'        | :4: raft-address: expected a single value, not a list or nested keys; an IPv6 address must be quoted, as in "[::1]:7101"
+                    '"127.0.0.1:7102"'       | '[::1]:7102'                 | :8: members[1].raft: expected a single value, not a list or nested keys; an IPv6 address must be quoted
                     cluster: test            | 'cluster: 1st'               | :2: cluster: found "1st", expected a letter and then letters
                     '{id: n2,'               | '{id: n1,'                   | :8: members[1].id: found "n1" a second time
                     127.0.0.1:7102           | 127.0.0.1:7101               | :8: members[1].raft: found 127.0.0.1:7101 a second time
@@ -242,8 +243,8 @@ class ConfigLoaderTest {
                     127.0.0.1:7102           | '::1:7102'                   | :8: members[1].raft: found "::1:7102", expected host:port
                     raft-address: 0.0.0.0    | 'raft-address: a/b'          | :4: raft-address: found "a/b:7101", expected host:port
                     raft-address: 0.0.0.0:7101 | raft-address: 0.0.0.0:7102 | :4: raft-address: found port 7102, expected 7101
-                    client-address: 127.0.0.1:7401 | 'admin-address: 127.0.0.1:7401' | :5: admin-address: found 127.0.0.1:7401, which is an address of this node already
-                    client-address: 127.0.0.1:7401 | 'client-address: 0.0.0.0:7101' | :5: client-address: found 0.0.0.0:7101, which is the raft address too
+                    client-address: 127.0.0.1:7401 | 'admin-address: 127.0.0.1:7401' | :5: admin-address: found 127.0.0.1:7401, which this node already uses
+                    client-address: 127.0.0.1:7401 | 'client-address: 0.0.0.0:7101' | :5: client-address: found 0.0.0.0:7101, which is also the raft address
                     min-ttl: 500ms           | min-ttl: 2                   | :11: session.min-ttl: found "2", expected a duration such as 500ms, 2s, 10m or 1h
                     min-ttl: 500ms           | min-ttl: 499ms               | :11: session.min-ttl: found 499ms, expected a duration from 500ms to 24h
                     max-ttl: 1h              | max-ttl: 25h                 | :12: session.max-ttl: found 25h, expected a duration from 500ms to 24h
@@ -258,7 +259,7 @@ class ConfigLoaderTest {
                     margin: 50               | margin: -1                   | :19: snapshot.margin: found "-1", expected a whole number
                     margin: 50               | margin: 999999999            | :19: snapshot.margin: found 999999999, expected a number from 0 to 100000000
                     'session:'               | 'session: 5'                 | :10: session: expected nested keys
-                    cluster: test            | cluster: null                | :2: cluster: found null, expected a value: write one, or leave the key out
+                    cluster: test            | cluster: null                | :2: cluster: found null, expected a value: set one, or remove the key
                     cluster: test            | cluster: ~                   | :2: cluster: found null, expected a value
                     node-id: n1              | node-id:n1                   | :1: node-id: found no space after the colon, expected "node-id: n1"
                     cluster: test            | 'insecure: yes'              | :2: insecure: found "yes", expected true or false
@@ -266,12 +267,12 @@ class ConfigLoaderTest {
                     cluster: test            | 'tls: {certificate: c, key: k, authority: a, mode: off}' | :2: tls.mode: found "off", expected required or optional
                     margin: 50               | margin:50                    | :19: margin: found no space after the colon, expected "margin: 50"
                     '{id: n2,'               | '{id:n2,'                    | :8: id: found no space after the colon, expected "id: n2"
-                    data-dir: data           | 'data-dir: "data "'          | :3: data-dir: found "data ", expected a path without blanks around it
-                    data-dir: data           | data-dir: ${DATA_DIR}/a      | :3: data-dir: found ${DATA_DIR}, but the environment has no DATA_DIR: set it for this process, or write the value
-                    data-dir: data           | data-dir: ${EMPTY}/a         | :3: data-dir: found ${EMPTY}, but the environment has no EMPTY
-                    data-dir: data           | data-dir: $HOST/a            | :3: data-dir: found $HOST, expected a variable of the environment as in ${NAME}
-                    data-dir: data           | 'data-dir: ${HOST:-a}/a'     | :3: data-dir: found ${HOST:-a}, expected a variable
-                    data-dir: data           | data-dir: “data”             | :3: data-dir: found “data”, expected the quotes " or none
+                    data-dir: data           | 'data-dir: "data "'          | :3: data-dir: found "data ", expected a path without surrounding spaces
+                    data-dir: data           | data-dir: ${DATA_DIR}/a      | :3: data-dir: found ${DATA_DIR}, but the environment variable DATA_DIR is not set: set it for this process, or write the value
+                    data-dir: data           | data-dir: ${EMPTY}/a         | :3: data-dir: found ${EMPTY}, but the environment variable EMPTY is not set
+                    data-dir: data           | data-dir: $HOST/a            | :3: data-dir: found $HOST, expected an environment variable as in ${NAME}
+                    data-dir: data           | 'data-dir: ${HOST:-a}/a'     | :3: data-dir: found ${HOST:-a}, expected an environment variable
+                    data-dir: data           | data-dir: “data”             | :3: data-dir: found “data”, expected straight double quotes (") or none
                     """)
     void aWrongKeyOrValueIsNamedWithItsLine(String from, String to, String message) {
         assertThat(VALID).contains(from);
@@ -289,7 +290,7 @@ class ConfigLoaderTest {
                     'members: n1'            | members: expected a list, each entry after a dash
                     'members: [n1]'          | members[0]: expected nested keys
                     'members: [~]'           | members[0]: found nothing, expected id, raft and client
-                    'members: [{id: n1, raft: "[fe80::1%eth0]:1", client: "h:2"}]' | members[0].raft: found "[fe80::1%eth0]:1", expected an address that does not name an interface of one machine
+                    'members: [{id: n1, raft: "[fe80::1%eth0]:1", client: "h:2"}]' | members[0].raft: found "[fe80::1%eth0]:1", expected an address without a machine-specific interface name
                     'members: [{id: n1, raft: "h:1"}]' | members[0].client: missing, expected host:port
                     """)
     void aWrongListOfMembersIsNamed(String members, String message) {
@@ -358,7 +359,7 @@ class ConfigLoaderTest {
 
         assertThatThrownBy(() -> ConfigLoader.load(file))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("%s: is not text in UTF-8, expected a YAML file", file);
+                .hasMessage("%s: is not UTF-8 text, expected a YAML file", file);
     }
 
     @Test

@@ -146,7 +146,7 @@ class ConfigVariablesTest {
                     SESSION_MIN_TTL=5 | RAFT_LOCK_SESSION_MIN_TTL: session.min-ttl: found "5"
                     MEMBERS=a:1,b:1   | RAFT_LOCK_MEMBERS: members: found "a:1", expected ID=RAFT/CLIENT
                     MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
-                    API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which is an address
+                    API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which this node already uses
                     REDIS_MAX_TTL=25h | RAFT_LOCK_REDIS_MAX_TTL: redis.max-ttl: found 25h, expected
                     API_HOSTS=a,b:80  | RAFT_LOCK_API_HOSTS: api-hosts[1]: found host "b:80"
                     LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn

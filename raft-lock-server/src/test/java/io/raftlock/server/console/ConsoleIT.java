@@ -141,7 +141,7 @@ class ConsoleIT {
         export.lock("ledger").acquire();
         queue(billing, "ledger");
         queue(cluster.client("shipping"), "orders");
-        browser.go("graph", "Who holds up whom");
+        browser.go("graph", "Who is blocking whom");
         assertThat(browser.texts(".drawing text:first-child"))
                 .containsExactly("export", "ledger", "billing", "orders", "shipping");
         assertThat(browser.texts(".drawing .bad")).isEmpty();
@@ -260,7 +260,7 @@ class ConsoleIT {
                 .acquire(AcquireOptions.defaults().minHold(Duration.ofHours(1)))
                 .release();
         queue(other, "job");
-        browser.go("graph", "Who holds up whom");
+        browser.go("graph", "Who is blocking whom");
         assertThat(browser.texts(".drawing text:first-child"))
                 .containsExactly("first", "prices", "third", "job", "second", "prices");
         signIn("", LocalCluster.ADMIN_SECRET);
@@ -314,7 +314,7 @@ class ConsoleIT {
 
         browser.type(
                 Keys.ENTER, "it hangs", Keys.TAB, Keys.ARROW_UP, Keys.TAB, Keys.TAB, Keys.ENTER);
-        browser.await("#outcome", "is to end now");
+        browser.await("#outcome", "will end now");
         assertThat(hung.releaseRequested())
                 .succeedsWithin(Patience.LONG)
                 .asString()
@@ -422,7 +422,7 @@ class ConsoleIT {
         cluster.closeClients();
         cluster.change(new UserChange.Remove("anyone"));
         browser.click("#account");
-        browser.await("#view", "shown to users only");
+        browser.await("#view", "Only signed-in users");
         browser.signIn("support", "mistyped");
         browser.await(DIALOG + " [role=alert]", "secret");
     }
@@ -433,19 +433,19 @@ class ConsoleIT {
         String leader = cluster.leader();
         String follower = cluster.follower();
         open(leader);
-        browser.await("#health", leader + " leads", "All voters answer");
+        browser.await("#health", leader + " leads", "All voters are reachable");
         cluster.stop(follower);
-        browser.await("#health", "does not reach " + follower, "One more failure");
+        browser.await("#health", "cannot reach " + follower, "One more failure");
         browser.await("tr[data-key=" + follower + "]", "Unreachable");
         String other = cluster.follower();
         open(other);
         browser.await(
-                "#health", other + " does not reach " + follower, "tolerance is 0 instead of 1");
+                "#health", other + " cannot reach " + follower, "tolerance is 0 instead of 1");
         browser.await("tr[data-key=" + follower + "]", "Unreachable");
         browser.await(".tiles", "Failure tolerance0 of 1");
         open(leader);
         cluster.stop(other);
-        browser.await("#health", "knows no leader");
+        browser.await("#health", "knows of no leader");
         cluster.stop(leader);
         browser.await("#health", "This node does not answer");
     }

@@ -72,7 +72,7 @@ class AccessControlTest {
             TestClient client = new TestClient(frontEnd);
             assertDenied(
                     client.ask(new Request.Hello(1, 2, wrong)),
-                    "there is no user \"%s\" with this secret: check both, or renew the secret"
+                    "authentication failed for the user \"%s\": check the name and the secret, or renew the secret"
                             .formatted(wrong.user()));
             client.advance(Duration.ofSeconds(1));
             assertThat(client.isOpen()).isFalse();
@@ -82,7 +82,7 @@ class AccessControlTest {
     @Test
     void whoShowsNothingSeesTheStatusAndNoMore() {
         TestClient stranger = TestClient.greeted(frontEnd);
-        String why = "the cluster serves only its users: give the client credentials";
+        String why = "the cluster requires authentication: give the client credentials";
         assertThat(stranger.ask(new Request.Status())).isInstanceOf(Response.NodeStatus.class);
         assertDenied(stranger.ask(leader.opening()), why);
         assertDenied(stranger.ask(new Request.Describe(ORDERS)), why);
@@ -128,7 +128,7 @@ class AccessControlTest {
         assertThat(code(billing.ask(acquire(session, 1, "orders/42"))))
                 .isEqualTo(ErrorCode.SESSION_EXPIRED);
         assertThat(((Response.Refused) billing.ask(leader.opening())).message())
-                .contains("there is no user \"billing\" with this secret");
+                .contains("authentication failed for the user \"billing\"");
     }
 
     @Test
@@ -205,7 +205,7 @@ class AccessControlTest {
                 "not the admin-secret");
         assertDenied(
                 connect(null).ask(new Request.DescribeWaits("", "")),
-                "the cluster serves only its users: give the client credentials");
+                "the cluster requires authentication: give the client credentials");
     }
 
     @Test

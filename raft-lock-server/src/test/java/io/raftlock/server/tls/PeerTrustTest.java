@@ -54,7 +54,10 @@ class PeerTrustTest {
 
     @Test
     void aClientCannotActAsANode() {
-        requireRefused(trust.forNodes(), client, "it is not for servers, as that of a node");
+        requireRefused(
+                trust.forNodes(),
+                client,
+                "it is not valid for server authentication, which a node's");
     }
 
     @Test
@@ -66,7 +69,7 @@ class PeerTrustTest {
         requireRefused(
                 trust,
                 authority.client("billing", Instant.parse("2051-01-02T03:04:05Z"), LATER),
-                "has a certificate that is valid from 2051-01-02 on: compare the clocks");
+                "has a certificate that is not valid until 2051-01-02: check the clocks");
     }
 
     @Test
@@ -87,6 +90,6 @@ class PeerTrustTest {
         requireRefused(
                 trust,
                 another.client("billing", EARLIER, LATER),
-                "has a certificate of an authority that is not trusted here: CN=raft-lock trial");
+                "has a certificate from an untrusted CA: CN=raft-lock trial");
     }
 }

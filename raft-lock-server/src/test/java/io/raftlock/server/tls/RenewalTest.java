@@ -81,11 +81,11 @@ class RenewalTest {
                     "is for lock-2.example, 10.0.0.1, not for lock-1.example");
             assertRefused(tls, node(HOSTS.subList(0, 1), YESTERDAY, LATER), "not for 10.0.0.1");
             assertRefused(tls, node(HOSTS, YESTERDAY, YESTERDAY.plusSeconds(1)), "expired on");
-            assertRefused(tls, node(HOSTS, TOMORROW, LATER), "is valid from");
+            assertRefused(tls, node(HOSTS, TOMORROW, LATER), "is not valid until");
             assertRefused(
                     tls,
                     TrialAuthority.create(YESTERDAY, LATER).node("n1", HOSTS, YESTERDAY, LATER),
-                    "an authority that is not trusted here");
+                    "an untrusted CA");
             Identity renewed = node(List.of("*.example", "10.0.0.1"), YESTERDAY, LATER);
             assertRefused(
                     tls,

@@ -118,7 +118,7 @@ class StrangersTest {
     void aCallerWithoutTlsGetsOneSentence(Port port) throws IOException {
         try (RawCaller caller = node.call(port)) {
             assertThat(caller.send(port.request()).readToEnd())
-                    .containsOnlyOnce(port.isHttp() ? "HTTPS alone" : "TLS alone");
+                    .containsOnlyOnce(port.isHttp() ? "only HTTPS" : "only TLS");
         }
         awaitRefusal(port, "does not speak TLS");
     }
@@ -128,9 +128,7 @@ class StrangersTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ADMIN")
     void foreignAndExpiredCertificatesAreRefused(Port port) throws Exception {
         requireRefused(
-                port,
-                foreign.node(TrialFiles.TOMORROW),
-                "has a certificate of an authority that is not trusted here");
+                port, foreign.node(TrialFiles.TOMORROW), "has a certificate from an untrusted CA");
         requireRefused(
                 port,
                 files.node(Instant.now().minusSeconds(60)),
@@ -167,19 +165,19 @@ class StrangersTest {
         requireRefused(
                 Port.RAFT,
                 files.user("ops"),
-                "has a certificate that cannot be used: it is not for servers");
+                "has a certificate that cannot be used: it is not valid for server authentication");
     }
 
     @Test
     void aValidCertificateOfNoUserGetsNoLock() throws Exception {
         try (RaftLockClient guest = node.client("guest").build()) {
             assertThatThrownBy(() -> guest.lock("ops/held").acquire())
-                    .hasMessageContaining("\"guest\", who is no user of the cluster");
+                    .hasMessageContaining("\"guest\", who is not a user of the cluster");
         }
         try (RawCaller guest = node.call(Port.API, files.user("guest"))) {
             assertThat(guest.send(RawCaller.http("GET /v1/lock?name=ops/held", "")).readHttp())
                     .startsWith("HTTP/1.1 40")
-                    .contains("who is no user of the cluster");
+                    .contains("who is not a user of the cluster");
         }
         assertThat(audit.lines()).anyMatch(line -> line.startsWith("denied guest from /127.0.0.1"));
     }

@@ -74,7 +74,7 @@ class TlsFilesTest {
                 "n1.pem has no private key, expected one in PEM");
         requireRefused(
                 options.store(notes, "secret".toCharArray()),
-                "notes.txt is not in PKCS 12, or has");
+                "notes.txt is not a PKCS 12 file, or the password");
     }
 
     @Test
@@ -92,7 +92,7 @@ class TlsFilesTest {
         files.write(
                 "billing",
                 files.authority().client("billing", TrialFiles.YESTERDAY, TrialFiles.TOMORROW));
-        requireRefusedByNode("billing", "billing", "it is not for servers");
+        requireRefusedByNode("billing", "billing", "it is not valid for server authentication");
         files.write(
                 "old",
                 files.authority()

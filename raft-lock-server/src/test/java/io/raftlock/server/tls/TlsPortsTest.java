@@ -176,26 +176,26 @@ class TlsPortsTest {
         requireRefused(
                 "127.0.0.1",
                 null,
-                "this node takes connections with TLS alone: configure the client for it",
+                "this node accepts only TLS connections: configure TLS in the client",
                 "client port: refused 127.0.0.1: it does not speak TLS");
         requireRefused(
                 "127.0.0.1",
                 others.trusted(),
-                "has a certificate of an authority that is not trusted here",
-                "it does not accept the certificate that it was shown");
+                "has a certificate from an untrusted CA",
+                "it rejected the certificate presented to it");
         requireRefused(
                 "localhost",
                 files.trusted(),
                 "has a certificate for 127.0.0.1, not for localhost",
-                "it does not accept the certificate that it was shown");
+                "it rejected the certificate presented to it");
         requireRefused(
                 "127.0.0.1",
                 others.shownTo(
                         files,
                         others.authority()
                                 .client("billing", TrialFiles.YESTERDAY, TrialFiles.TOMORROW)),
-                "does not accept the certificate that it was shown",
-                "it has a certificate of an authority that is not trusted here");
+                "rejected the certificate presented to it",
+                "it has a certificate from an untrusted CA");
         requireRefused(
                 "127.0.0.1",
                 files.shownTo(
@@ -205,7 +205,7 @@ class TlsPortsTest {
                                         "billing",
                                         TrialFiles.YESTERDAY,
                                         Instant.now().minusSeconds(60))),
-                "does not accept the certificate that it was shown",
+                "rejected the certificate presented to it",
                 "it has a certificate that expired on 20");
     }
 
@@ -248,7 +248,7 @@ class TlsPortsTest {
         assertThat(get(https, "https").statusCode()).isIn(200, 503);
         HttpResponse<String> plain = get(HttpClient.newHttpClient(), "http");
         assertThat(plain.statusCode()).isEqualTo(400);
-        assertThat(plain.body()).contains("this port takes HTTPS alone");
+        assertThat(plain.body()).contains("this port accepts only HTTPS");
     }
 
     private HttpResponse<String> get(HttpClient client, String scheme)

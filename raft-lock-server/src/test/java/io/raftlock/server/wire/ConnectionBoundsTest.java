@@ -58,7 +58,7 @@ class ConnectionBoundsTest {
             assertThat(isOpenAfter(Backpressure.STALL_SECONDS)).isFalse();
             assertThat(lines.lines())
                     .containsExactly(
-                            "test port: closed the connection with embedded: it has not read its answers for 30 s");
+                            "test port: closed the connection with embedded: it has not read its responses for 30 s");
         }
     }
 

@@ -65,7 +65,7 @@ class IoThreadsTest {
                 .singleElement()
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .asString()
-                .startsWith("11 clients")
-                .contains("share it");
+                .startsWith("11 raft-lock clients")
+                .contains("share one");
     }
 }

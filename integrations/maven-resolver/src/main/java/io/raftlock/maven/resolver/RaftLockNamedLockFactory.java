@@ -86,7 +86,7 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
     private static RaftLockClient connect() {
         if (endpoints().isBlank()) {
             throw new IllegalStateException(
-                    ("%1$s is not set: name the nodes of the lock service, such as"
+                    ("%1$s is not set: list the nodes of the lock service, for example"
                                     + " -D%1$s=lock-1.example:7401,lock-2.example:7401")
                             .formatted(ENDPOINTS_PROPERTY));
         }

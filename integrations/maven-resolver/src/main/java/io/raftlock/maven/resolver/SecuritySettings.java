@@ -66,7 +66,7 @@ final class SecuritySettings {
         String value = properties.getProperty(PREFIX + name, "");
         if (value.isBlank()) {
             throw new IllegalStateException(
-                    "%s%s is needed, but has no value: set it".formatted(PREFIX, name));
+                    "%s%s is required, but is not set".formatted(PREFIX, name));
         }
         return value;
     }

@@ -37,7 +37,7 @@ class SecuritySettingsIT {
             set("tls.certificate", cluster.file("client.pem"));
             set("tls.key", cluster.file("client.key"));
             assertThatThrownBy(() -> work(cluster))
-                    .hasMessageContaining("the certificate is that of \"client\"");
+                    .hasMessageContaining("the certificate belongs to \"client\"");
 
             set("credentials.user", "builds");
             set(
@@ -51,7 +51,7 @@ class SecuritySettingsIT {
     void whatIsMissingIsNamed() {
         set("credentials.user", "builds");
         assertThatThrownBy(settings::builder)
-                .hasMessageContaining("credentials.secret-file is needed");
+                .hasMessageContaining("credentials.secret-file is required");
 
         set("credentials.secret-file", "no.secret");
         assertThatThrownBy(settings::builder).hasMessageContaining("no.secret cannot be read");

@@ -74,7 +74,7 @@ class EmbeddedNodeAutoConfiguration {
             throw RaftLockProperties.invalid(
                     "embedded.temporary",
                     true,
-                    "a temporary node needs the dependency io.raftlock:raft-lock-embedded: add it");
+                    "a temporary node requires io.raftlock:raft-lock-embedded: add that dependency");
         }
     }
 }

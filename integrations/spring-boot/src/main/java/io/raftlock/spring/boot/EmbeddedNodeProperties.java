@@ -49,7 +49,7 @@ record EmbeddedNodeProperties(
             throw RaftLockProperties.invalid(
                     "embedded.data-dir",
                     dataDir,
-                    "the node needs a directory that outlives the program");
+                    "the node needs a directory that survives restarts of the application");
         }
     }
 

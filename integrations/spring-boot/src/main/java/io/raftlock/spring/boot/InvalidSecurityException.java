@@ -19,7 +19,7 @@ final class InvalidSecurityException extends RuntimeException {
         protected FailureAnalysis analyze(Throwable failure, InvalidSecurityException cause) {
             return new FailureAnalysis(
                     cause.getMessage(),
-                    "Correct the properties, or the file that they name.",
+                    "Correct the properties, or the file that they refer to.",
                     cause);
         }
     }

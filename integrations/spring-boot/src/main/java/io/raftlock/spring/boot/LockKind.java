@@ -68,9 +68,9 @@ record LockKind(Locked.Mode mode, int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new InvalidLockedException(
                     method,
-                    "has the permits \"%s\", which is not a number from 1 to %d"
+                    "has permits = \"%s\", which is not a number from 1 to %d"
                             .formatted(text, LockMode.MAX_PERMITS),
-                    "Write how many calls may run at once, as in permits = \"3\".");
+                    "Specify how many calls may run at once, as in permits = \"3\".");
         }
         return permits;
     }

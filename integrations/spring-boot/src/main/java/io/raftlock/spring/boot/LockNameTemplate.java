@@ -155,13 +155,13 @@ final class LockNameTemplate {
         if (node instanceof VariableReference && !known.contains(text)) {
             throw new InvalidLockedException(
                     method,
-                    "names the lock by %s, which is not a parameter".formatted(text),
+                    "builds the lock name from %s, which is not a parameter".formatted(text),
                     "Correct the name, or write #p0 for the first parameter, or compile with -parameters.");
         }
         if (node instanceof PropertyOrFieldReference && isFirst) {
             throw new InvalidLockedException(
                     method,
-                    "names the lock by \"%s\", which is not an expression".formatted(text),
+                    "builds the lock name from \"%s\", which is not an expression".formatted(text),
                     "Write #%s for a parameter.".formatted(text));
         }
         for (int i = 0; i < node.getChildCount(); i++) {

@@ -144,7 +144,7 @@ final class LockRequest {
         if (!method.skipIfTaken()) {
             throw new LockNotAcquiredException(name(), maxWait);
         }
-        LOG.debug("skipped a call, because the lock \"{}\" is taken", name());
+        LOG.debug("skipped a call, because the lock \"{}\" is held by another owner", name());
         return null;
     }
 

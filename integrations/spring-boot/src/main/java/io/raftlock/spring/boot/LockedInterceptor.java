@@ -136,7 +136,8 @@ final class LockedInterceptor implements MethodInterceptor {
             Object returned = call(hold, invocation, invocation::proceed);
             CompletionStage<?> task =
                     (CompletionStage<?>)
-                            Objects.requireNonNull(returned, "the method has returned no future");
+                            Objects.requireNonNull(
+                                    returned, "the method returned null instead of a future");
             NestedAsyncCalls.requireIndependent(task, hold);
             return releaseAfter(task, hold, work);
         } catch (Throwable thrown) {

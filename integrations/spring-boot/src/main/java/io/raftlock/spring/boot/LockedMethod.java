@@ -45,8 +45,9 @@ record LockedMethod(
         if (locked.skipIfTaken() && !resultKind.canBeEmpty() && result != void.class) {
             throw new InvalidLockedException(
                     method,
-                    "has skipIfTaken, but the method has a result, which would be missing",
-                    "Let the method return void, or catch LockNotAcquiredException instead.");
+                    "has skipIfTaken, but the method returns a value, and a skipped call would"
+                            + " have none",
+                    "Make the method return void, or catch LockNotAcquiredException instead.");
         }
         Duration maxWait = duration(method, "maxWait", locked.maxWait(), beanFactory);
         if (maxWait == null) {
@@ -100,7 +101,9 @@ record LockedMethod(
             return minHold == null ? options : options.minHold(minHold);
         } catch (IllegalArgumentException refused) {
             throw new InvalidLockedException(
-                    method, "has a wrong time: " + refused.getMessage(), "Correct the time.");
+                    method,
+                    "has an invalid duration: " + refused.getMessage(),
+                    "Correct the duration.");
         }
     }
 
@@ -115,8 +118,8 @@ record LockedMethod(
         } catch (IllegalArgumentException wrong) {
             throw new InvalidLockedException(
                     method,
-                    "has the %s \"%s\", which is not a time".formatted(what, resolved),
-                    "Write it like 500ms, 30s or 5m.");
+                    "has the %s \"%s\", which is not a duration".formatted(what, resolved),
+                    "Use a value such as 500ms, 30s or 5m.");
         }
     }
 }

@@ -96,7 +96,7 @@ final class LockedMethods extends StaticMethodMatcherPointcut {
             throw new InvalidLockedException(
                     method,
                     "has no effect, because Spring cannot intercept a method that is private, static or final",
-                    "Change the method, or take the lock with DistributedLock.run.");
+                    "Change the method, or acquire the lock with DistributedLock.run.");
         }
         if (!Modifier.isPublic(modifiers)
                 && !Modifier.isProtected(modifiers)

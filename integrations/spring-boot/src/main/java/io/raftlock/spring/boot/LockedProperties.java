@@ -30,7 +30,8 @@ record LockedProperties(
             throw RaftLockProperties.invalid(
                     "locked.max-wait",
                     maxWait,
-                    "the time must not be negative; remove the property to wait without a limit");
+                    "the duration must not be negative; remove the property to wait without a"
+                            + " limit");
         }
     }
 

@@ -24,8 +24,9 @@ public final class LockedToken {
         HeldLock lock = CURRENT.get();
         if (lock == null) {
             throw new IllegalStateException(
-                    "no method with @Locked runs on this thread; call it through its Spring bean,"
-                            + " and read the token before other threads go on with the work");
+                    "no @Locked method is running on this thread; call the method through its"
+                            + " Spring bean, and read the token before handing work to other"
+                            + " threads");
         }
         return lock;
     }

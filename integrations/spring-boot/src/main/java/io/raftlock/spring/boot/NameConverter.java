@@ -59,7 +59,9 @@ final class NameConverter implements TypeConverter {
         if (value instanceof Optional<?> && !STANDARD.canConvert(type, STRING)) {
             // Only Spring 7 unwraps it, so the name would change with an upgrade.
             throw new InvalidLockedException(
-                    method, "names the lock by an Optional", "Name it by the value, with get().");
+                    method,
+                    "builds the lock name from an Optional",
+                    "Use its value instead, with get().");
         }
         return (String) convertValue(value, type, STRING);
     }
@@ -132,7 +134,7 @@ final class NameConverter implements TypeConverter {
     private InvalidLockedException severalValues(Class<?> type) {
         return new InvalidLockedException(
                 method,
-                "names the lock by a collection (%s), which locks none of its elements"
+                "builds the lock name from a collection (%s), which locks none of its elements"
                         .formatted(type.getTypeName()),
                 "List the locks in names, or acquire them with RaftLockClient.lockSet.");
     }
@@ -140,8 +142,8 @@ final class NameConverter implements TypeConverter {
     private InvalidLockedException noToString(Class<?> type) {
         return new InvalidLockedException(
                 method,
-                "names the lock by a %s, which has no toString, so equal values may get different locks"
+                "builds the lock name from a %s, which has no toString, so equal values may get different locks"
                         .formatted(type.getTypeName()),
-                "Name the lock by a property, as in #{#order.id}, or implement toString.");
+                "Use a property instead, as in #{#order.id}, or implement toString.");
     }
 }

@@ -51,7 +51,7 @@ final class NodeInProgram implements SmartInitializingSingleton, AutoCloseable {
     private synchronized void failed(EmbeddedNodeException thrown) {
         failure = thrown;
         LOG.error(
-                "the embedded node {} has ended, and this program goes on without it: {}",
+                "the embedded node {} has stopped, and the application continues without it: {}",
                 id,
                 thrown.getMessage());
         if (hasListeners) {

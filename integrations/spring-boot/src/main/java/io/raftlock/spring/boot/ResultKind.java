@@ -54,9 +54,10 @@ enum ResultKind {
         if (isDeferred(body) || KotlinDetector.isSuspendingFunction(method)) {
             throw new InvalidLockedException(
                     method,
-                    "would release the lock too early, because the work goes on after the method has returned",
+                    "would release the lock too early, because the work continues after the method has returned",
                     "Move @Locked to a method of another bean that does the work, return a"
-                            + " CompletableFuture, or take the lock with DistributedLock.runAsync.");
+                            + " CompletableFuture, or acquire the lock with"
+                            + " DistributedLock.runAsync.");
         }
         return VALUE;
     }

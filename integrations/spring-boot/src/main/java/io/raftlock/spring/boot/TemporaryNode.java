@@ -28,8 +28,8 @@ final class TemporaryNode implements AutoCloseable {
         properties.options().forEach(builder::option);
         node = builder.start();
         LOG.warn(
-                "{} is set: locks are kept by a node in this process and exclude no other"
-                        + " instance. Use it for development only.",
+                "{} is set: locks are kept by a node in this process and do not exclude other"
+                        + " instances. Use it for development only.",
                 PROPERTY);
     }
 
@@ -52,8 +52,9 @@ final class TemporaryNode implements AutoCloseable {
             throw refusal(
                     "the application runs on "
                             + platform
-                            + ": set raft-lock.endpoints instead, or spring.main.cloud-platform=none"
-                            + " if this is no deployment");
+                            + ": set raft-lock.endpoints instead, or"
+                            + " spring.main.cloud-platform=none if this is not a"
+                            + " deployment");
         }
     }
 
@@ -61,7 +62,7 @@ final class TemporaryNode implements AutoCloseable {
         return RaftLockProperties.invalid(
                 "embedded.temporary",
                 true,
-                "a temporary node excludes no other instance, and " + reason);
+                "a temporary node does not exclude other instances, and " + reason);
     }
 
     String[] endpoints() {

@@ -127,7 +127,7 @@ class ClientPropertiesTest {
                 "raft-lock.endpoints=lock-1 | lock-1",
                 "raft-lock.session-ttl=1ms | sessionTtl must be from 0.5 s to 86400 s, but was 0.001 s",
                 "raft-lock.session-ttl=soon | is not a valid duration",
-                "raft-lock.when-unavailable=local | is for single acquires",
+                "raft-lock.when-unavailable=local | can only be set for individual acquires",
                 "raft-lock.when-unavailable=panic | panic",
                 "raft-lock.cache-for=-1s | cacheFor",
                 "raft-lock.local-hand-off.max-turns=16 | set raft-lock.local-hand-off.max-time as well",

@@ -80,7 +80,7 @@ class EmbeddedNodeTest {
 
         try (ConfigurableApplicationContext program = start(Listener.class, file)) {
             assertThat(program.getBean(Listener.class).failure).isCompleted();
-            assertThat(output).contains("the embedded node n1 has ended");
+            assertThat(output).contains("the embedded node n1 has stopped");
             assertThat(ActuatorTest.health(program, "/raftLock"))
                     .contains("\"node\":\"n1 has failed: ", file.toString());
             assertThat(ActuatorTest.health(program, "/raftLockNode")).contains("OUT_OF_SERVICE");

@@ -153,13 +153,13 @@ class InvalidLockedTest {
                 Arguments.of(SetWithPermits.class, "several names and permits"),
                 Arguments.of(WriteWithMinHold.class, "mode WRITE and minHold"),
                 Arguments.of(NoPermits.class, "not a number from 1"),
-                Arguments.of(NoTime.class, "has the maxWait \"soon\", which is not a time"),
-                Arguments.of(NegativeTime.class, "maxHold must be more than zero"),
+                Arguments.of(NoTime.class, "has the maxWait \"soon\", which is not a duration"),
+                Arguments.of(NegativeTime.class, "maxHold must be positive"),
                 Arguments.of(PrivateMethod.class, "cannot intercept a method that is private"),
                 Arguments.of(FinalMethod.class, "cannot intercept a method that is private"),
                 Arguments.of(PlainFuture.class, "would release the lock too early"),
                 Arguments.of(Reactive.class, "would release the lock too early"),
-                Arguments.of(SkippedResult.class, "the method has a result"));
+                Arguments.of(SkippedResult.class, "the method returns a value"));
     }
 
     @Test

@@ -195,7 +195,7 @@ class LockedKindsTest {
     void aGuardNeedsAnExclusiveLock() {
         Runnable guarded = () -> LockedGuards.raiseFence(new JdbcTemplate(), ROWS, 1);
 
-        assertThatThrownBy(guarded::run).hasMessageContaining("no method with @Locked");
+        assertThatThrownBy(guarded::run).hasMessageContaining("no @Locked method");
         assertThatThrownBy(() -> work.read(guarded)).hasMessageContaining("several holders");
         assertThatThrownBy(() -> work.print(guarded)).hasMessageContaining("several holders");
     }

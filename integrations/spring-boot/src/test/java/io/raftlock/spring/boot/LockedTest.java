@@ -145,7 +145,7 @@ class LockedTest {
         assertThat(orders.tokenOf(1)).isGreaterThan(first);
         assertThatThrownBy(LockedToken::current)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("no method with @Locked runs on this thread");
+                .hasMessageContaining("no @Locked method is running on this thread");
     }
 
     @Test

@@ -32,7 +32,7 @@ class TemporaryNodeTest {
                 context ->
                         assertThat(context.getBean(RaftLockClient.class).lock("a").call(() -> 1))
                                 .isEqualTo(1));
-        assertThat(output).contains("exclude no other instance");
+        assertThat(output).contains("do not exclude other instances");
     }
 
     @ParameterizedTest

@@ -126,7 +126,7 @@ public final class Callbacks {
             } catch (Throwable thrown) {
                 // Throwable, because some languages throw checked exceptions without declaring
                 // them.
-                LOG.warn("a callback threw", thrown);
+                LOG.warn("a callback threw an exception", thrown);
             }
         }
     }

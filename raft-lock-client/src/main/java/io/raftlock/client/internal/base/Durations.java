@@ -36,7 +36,7 @@ public final class Durations {
         Objects.requireNonNull(duration, what);
         if (duration.isZero() || duration.isNegative()) {
             throw new IllegalArgumentException(
-                    "%s must be more than zero, but was %s".formatted(what, seconds(duration)));
+                    "%s must be positive, but was %s".formatted(what, seconds(duration)));
         }
         return duration;
     }
@@ -50,7 +50,7 @@ public final class Durations {
     public static long holdMillis(String what, Duration longest) {
         if (longest.isZero() || longest.isNegative() || longest.compareTo(LONGEST_HOLD) > 0) {
             throw new IllegalArgumentException(
-                    "%s must be more than zero and at most ten years, but was %s; without it, a hold lasts as long as the session"
+                    "%s must be positive and at most ten years, but was %s; without it, a hold lasts as long as the session"
                             .formatted(what, seconds(longest)));
         }
         return longest.plusNanos(999_999).toMillis();
@@ -61,7 +61,7 @@ public final class Durations {
         Objects.requireNonNull(lifetime, "lifetime");
         if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(LONGEST_HOLD) > 0) {
             throw new IllegalArgumentException(
-                    "a lifetime must be more than zero and at most ten years, but was "
+                    "a lifetime must be positive and at most ten years, but was "
                             + seconds(lifetime));
         }
         return holdMillis("a lifetime", lifetime);

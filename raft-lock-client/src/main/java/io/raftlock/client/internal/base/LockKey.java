@@ -30,7 +30,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
                 names.stream().distinct().sorted(Comparator.comparing(LockName::value)).toList();
         if (all.isEmpty() || all.size() > ProtocolLimits.MAX_LOCKS_IN_SET) {
             throw new IllegalArgumentException(
-                    "a set has from 1 to %d locks, not %d"
+                    "a lock set must have from 1 to %d locks, not %d"
                             .formatted(ProtocolLimits.MAX_LOCKS_IN_SET, all.size()));
         }
         return new LockKey(all.get(0), LockMode.MUTEX, all.subList(1, all.size()));

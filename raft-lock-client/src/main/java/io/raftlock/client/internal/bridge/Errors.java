@@ -49,7 +49,7 @@ public final class Errors {
         return ApiAccess.get()
                 .sessionExpired(
                         reason,
-                        "the session ended (%s) while this call waited for a lock, so it owns nothing; call again to wait in a new session"
+                        "the session ended (%s) while this call waited for a lock, so nothing was acquired; call again to wait in a new session"
                                 .formatted(of(reason, explanation)));
     }
 
@@ -146,7 +146,7 @@ public final class Errors {
         OutcomeUnknownException thrown =
                 ApiAccess.get()
                         .outcomeUnknown(
-                                "an internal error of the client ended the release of the lock \"%s\": %s; the lock is free at the latest when the session ends"
+                                "an internal error of the client ended the release of the lock \"%s\": %s; the lock will be freed at the latest when the session ends"
                                         .formatted(name, cause));
         thrown.initCause(cause);
         return thrown;
@@ -163,14 +163,14 @@ public final class Errors {
     public static OutcomeUnknownException releaseUnconfirmed(LockName name) {
         return ApiAccess.get()
                 .outcomeUnknown(
-                        "the client was closed before the cluster confirmed the release of the lock \"%s\"; it is free at the latest when the session expires"
+                        "the client was closed before the cluster confirmed the release of the lock \"%s\"; it will be freed at the latest when the session expires"
                                 .formatted(name));
     }
 
     public static OutcomeUnknownException commandUnconfirmed(LockName name) {
         return ApiAccess.get()
                 .outcomeUnknown(
-                        "the cluster has not confirmed the change of \"%s\", which may have taken effect or still do so"
+                        "the cluster has not confirmed the change of \"%s\", which may have taken effect or may do so later"
                                 .formatted(name));
     }
 

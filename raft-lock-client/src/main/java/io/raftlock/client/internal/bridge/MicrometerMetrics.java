@@ -78,10 +78,10 @@ public final class MicrometerMetrics implements ClientMetrics {
     }
 
     private void addGauges() {
-        addGauge(CONNECTED, connected, "1 while a leader serves the client, otherwise 0");
-        addGauge(PREFIX + "waiting", waiting, "Calls that wait for a lock now");
-        addGauge(PREFIX + "held", held, "Locks that the client holds now");
-        addGauge(PREFIX + "cached", cached, "Locks that stay with the client and are not in use");
+        addGauge(CONNECTED, connected, "1 while the client is connected to a leader, otherwise 0");
+        addGauge(PREFIX + "waiting", waiting, "Calls currently waiting for a lock");
+        addGauge(PREFIX + "held", held, "Locks currently held by the client");
+        addGauge(PREFIX + "cached", cached, "Cached locks that are not in use");
     }
 
     private void addGauge(String name, AtomicInteger value, String description) {
@@ -125,8 +125,7 @@ public final class MicrometerMetrics implements ClientMetrics {
                     add(
                             Counter.builder(PREFIX + "cache.hits")
                                     .tags(all)
-                                    .description(
-                                            "Acquires of locks that had stayed with the client")
+                                    .description("Acquires served from the client's cache")
                                     .register(registry));
             holds =
                     add(

@@ -71,7 +71,7 @@ public final class HoldCalls {
      * @throws IllegalMonitorStateException if the hold was released before
      */
     public void extend(Hold hold, Duration time) {
-        long holdMillis = Durations.holdMillis("the time of an extension", time);
+        long holdMillis = Durations.holdMillis("the duration of an extension", time);
         loop.requireOffLoop();
         if (!hold.isHeld()) {
             LossReason lost = hold.lossReason();
@@ -120,10 +120,9 @@ public final class HoldCalls {
     /** Returns the time for which a hold is to be reserved, if it can be detached. */
     static long reservedMillis(Hold hold, Duration longest) {
         if (!hold.isSingleMutex()) {
-            throw new IllegalArgumentException(
-                    "only single locks that have one holder can be detached");
+            throw new IllegalArgumentException("only a single mutex can be detached");
         }
-        return Durations.holdMillis("the time of a detached hold", longest);
+        return Durations.holdMillis("the duration of a detached hold", longest);
     }
 
     private long newSecret() {

@@ -55,11 +55,12 @@ public record AcquireSpec(
         boolean isLocal = policy == UnavailablePolicy.LOCAL;
         if ((values.minHoldMillis > 0 || isLocal) && !lock.isSingleMutex()) {
             throw new IllegalArgumentException(
-                    "minHold and UnavailablePolicy.LOCAL are only for single locks that have one holder");
+                    "minHold and UnavailablePolicy.LOCAL apply only to a single mutex");
         }
         if (values.minHoldMillis > 0 && isLocal) {
             throw new IllegalArgumentException(
-                    "minHold needs the cluster, so UnavailablePolicy.LOCAL excludes it");
+                    "minHold needs the cluster, so it cannot be combined with"
+                            + " UnavailablePolicy.LOCAL");
         }
         Duration cacheFor = Objects.requireNonNullElse(values.cacheFor, client.cacheFor());
         if (values.handOff != null) {

@@ -201,7 +201,7 @@ public final class Hold {
     public FencingToken token() {
         if (token == null) {
             throw new IllegalStateException(
-                    "the lock \"%s\" has no fencing token: it is held within this client alone, as the cluster was out of reach"
+                    "the lock \"%s\" has no fencing token: it is held only within this client, because the cluster was unreachable"
                             .formatted(label()));
         }
         return token;
@@ -251,7 +251,7 @@ public final class Hold {
             LOG.warn(
                     "{}. It stays locked until {}",
                     gone.describeAbandoned(this),
-                    deadlineNanos() == null ? "its client is closed" : "its maxHold is over");
+                    deadlineNanos() == null ? "its client is closed" : "its maxHold has elapsed");
         }
     }
 
@@ -337,7 +337,8 @@ public final class Hold {
         whenRevoked.run();
         if (setDeadline(deadlineNanos()) && isFirst) {
             LOG.warn(
-                    "an operator frees the lock \"{}\"{}; release it within {} ms, or it is lost",
+                    "an operator is force-releasing the lock \"{}\"{}; release it within {} ms, or"
+                            + " it will be lost",
                     OneLine.of(label()),
                     reason.isEmpty() ? "" : " (" + OneLine.of(reason) + ")",
                     TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - loop.nanoTime())));

@@ -264,7 +264,9 @@ public final class Endpoints {
         String text = join(all.stream().limit(configured));
         return all.size() == configured
                 ? text
-                : text + ", and learnt from the cluster " + join(all.stream().skip(configured));
+                : text
+                        + ", and these addresses from the cluster: "
+                        + join(all.stream().skip(configured));
     }
 
     private static String join(Stream<Node> nodes) {

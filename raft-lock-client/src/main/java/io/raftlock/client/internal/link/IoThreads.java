@@ -78,7 +78,7 @@ public final class IoThreads {
         if (clients > MANY_CLIENTS && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "{} clients of raft-lock are open in this program; one serves any number of threads, so create one, share it, and close the others",
+                    "{} raft-lock clients are open in this application; one client serves any number of threads, so share one and close the others",
                     clients);
         }
         return running.next();

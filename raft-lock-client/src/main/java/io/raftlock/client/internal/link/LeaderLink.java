@@ -410,7 +410,7 @@ public final class LeaderLink {
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
                 askAgain();
             } else if (leader != null && mayFollow(leader, address)) {
-                leave(this, "does not lead", leader);
+                leave(this, "is not the leader", leader);
             } else if (!awaitsLeader) {
                 planRedial(leader);
                 waitForLeader();
@@ -457,7 +457,8 @@ public final class LeaderLink {
         /** Waits for a while: a node that learns of a new leader names it at once. */
         private void waitForLeader() {
             leaderTimer =
-                    loop.schedule(() -> leave(this, "knows no leader", null), leaderTimeoutNanos());
+                    loop.schedule(
+                            () -> leave(this, "knows of no leader", null), leaderTimeoutNanos());
             suspend();
         }
 

@@ -28,7 +28,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     static void require(int count) {
         if (count < 1 || count > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
-                    "a latch has a count from 1 to %d, not %d"
+                    "the count of a latch must be from 1 to %d, not %d"
                             .formatted(LockMode.MAX_PERMITS, count));
         }
     }
@@ -65,7 +65,8 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     private static void requirePositive(int by) {
         if (by < 1) {
-            throw new IllegalArgumentException("a latch is counted down by at least 1, not " + by);
+            throw new IllegalArgumentException(
+                    "a latch must be counted down by at least 1, not " + by);
         }
     }
 

@@ -190,7 +190,8 @@ final class ClusterLock implements DistributedLock {
             AcquireOptions options, Attempt<X> attempt) throws X {
         Objects.requireNonNull(options, "options");
         if (ApiAccess.get().valuesOf(options).owner != 0) {
-            throw new IllegalArgumentException("a thread is an owner by itself, and has no name");
+            throw new IllegalArgumentException(
+                    "an owner name cannot be set when the calling thread is the owner");
         }
         ThreadOwner owner = threadOwners.get();
         try {
@@ -258,7 +259,7 @@ final class ClusterLock implements DistributedLock {
         Objects.requireNonNull(options, "options");
         if (ApiAccess.get().policyOf(options) == UnavailablePolicy.LOCAL) {
             throw new IllegalArgumentException(
-                    "UnavailablePolicy.LOCAL is only for locks that threads hold");
+                    "UnavailablePolicy.LOCAL applies only to locks held by a thread");
         }
         long named = ApiAccess.get().valuesOf(options).owner;
         long owner = named == 0 ? ownerNumbers.incrementAndGet() : named;

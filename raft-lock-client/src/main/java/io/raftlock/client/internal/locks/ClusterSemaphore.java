@@ -32,7 +32,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
     static void require(int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
-                    "a semaphore has from 1 to %d permits, not %d"
+                    "a semaphore must have from 1 to %d permits, not %d"
                             .formatted(LockMode.MAX_PERMITS, permits));
         }
     }
@@ -108,7 +108,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
             throw ApiAccess.get()
                     .refused(
                             RefusalCode.WRONG_KIND,
-                            "the name \"%s\" is in use as another kind of lock than a semaphore"
+                            "the name \"%s\" is in use by a lock that is not a semaphore"
                                     .formatted(lockName));
         }
         return lock;

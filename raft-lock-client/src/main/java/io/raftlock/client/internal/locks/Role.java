@@ -31,13 +31,13 @@ sealed interface Role {
             try {
                 term.run(listener::onElected);
             } catch (Throwable thrown) {
-                LOG.warn("onElected of a candidate of \"{}\" threw", election, thrown);
+                LOG.warn("onElected of a candidate of \"{}\" threw an exception", election, thrown);
             }
             term.awaitEnd(loop);
             try {
                 listener.onRevoked();
             } catch (Throwable thrown) {
-                LOG.warn("onRevoked of a candidate of \"{}\" threw", election, thrown);
+                LOG.warn("onRevoked of a candidate of \"{}\" threw an exception", election, thrown);
             }
             return 0;
         }
@@ -66,7 +66,10 @@ sealed interface Role {
                 if (thrown instanceof InterruptedException && term.isOver()) {
                     LOG.debug("the task of the leader of \"{}\" was interrupted", election);
                 } else {
-                    LOG.warn("the leader of \"{}\" steps down: its task threw", election, thrown);
+                    LOG.warn(
+                            "the leader of \"{}\" steps down: its task threw an exception",
+                            election,
+                            thrown);
                 }
             }
             // Only a task that keeps ending early by itself is held back for longer and longer.

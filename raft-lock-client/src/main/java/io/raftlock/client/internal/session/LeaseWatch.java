@@ -73,7 +73,7 @@ final class LeaseWatch {
     private void suspect(ClientSession session, long nanos) {
         if (!suspect) {
             suspect = true;
-            LOG.warn("session {} is suspect: no node confirms it", session);
+            LOG.warn("session {} is suspect: no node has confirmed it", session);
             connection.suspect(Duration.ofNanos(session.leaseLeftNanos(nanos)));
         }
         // A node that confirms late is better than none: leaving it would lose the answers that are

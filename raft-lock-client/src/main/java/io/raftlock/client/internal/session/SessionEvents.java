@@ -86,7 +86,7 @@ public final class SessionEvents {
 
         void enqueue(Consumer<SessionListener> event, boolean isEssential) {
             if (!isEssential && waiting.get() >= MAX_WAITING) {
-                LOG.warn("a session listener blocks and misses an event");
+                LOG.warn("a session listener is blocked and has missed an event");
                 return;
             }
             events.add(event);

@@ -105,7 +105,7 @@ class EndpointsTest {
         fail(D);
         assertThat(endpoints.failures())
                 .isEqualTo(
-                        "a:7401 (refused), b:7401, c:7401, and learnt from the cluster d:7401 (refused), e:7401");
+                        "a:7401 (refused), b:7401, c:7401, and these addresses from the cluster: d:7401 (refused), e:7401");
     }
 
     @Test

@@ -255,7 +255,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         void failed() {
             hasFailed = true;
             if (isOk()) {
-                setError(RaftError.EAGAIN, "this node could not take the snapshot");
+                setError(RaftError.EAGAIN, "this node could not install the snapshot");
             }
         }
 

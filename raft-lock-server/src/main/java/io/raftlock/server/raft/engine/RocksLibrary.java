@@ -33,9 +33,9 @@ final class RocksLibrary {
             }
         } catch (IOException | UnsatisfiedLinkError failure) {
             throw new NodeStartException(
-                    ("RocksDB's native library cannot be loaded from %s (%s): it takes 15 MiB"
-                                    + " in a directory that may hold executable files; make room"
-                                    + " there, or name another one with the JVM option"
+                    ("RocksDB's native library cannot be loaded from %s (%s): it needs 15 MiB in a"
+                                    + " directory that allows executable files; free up space there, or"
+                                    + " choose another directory with the JVM option"
                                     + " -Djava.io.tmpdir=DIRECTORY")
                             .formatted(temporary, DiskFault.reason(temporary, failure)),
                     failure);

@@ -184,7 +184,7 @@ final class GroupLeadership {
         try {
             Node running = node.get();
             if (running == null || !isLeading()) {
-                return Optional.of(nodeId + " does not lead: try again");
+                return Optional.of(nodeId + " is not the leader: try again");
             }
             if (memberId.equals(nodeId)) {
                 return Optional.empty();
@@ -215,7 +215,7 @@ final class GroupLeadership {
         }
         if (!LeadershipTransfer.alive(running).contains(successor)) {
             return Optional.of(
-                    memberId + " does not answer the leader: start it, or name another member");
+                    memberId + " does not answer the leader: start it, or choose another member");
         }
         boolean isTaken =
                 transfer.transferTo(

@@ -194,7 +194,7 @@ public final class RaftGroup implements ReplicatedLog {
         } catch (RuntimeException failure) {
             abortStart();
             throw new NodeStartException(
-                    "the engine does not start with data directory %s (%s): see its messages above"
+                    "the engine failed to start with data directory %s (%s): see its messages above"
                             .formatted(settings.storage().directory(), failure),
                     failure);
         }

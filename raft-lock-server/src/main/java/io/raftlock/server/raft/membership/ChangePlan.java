@@ -116,7 +116,7 @@ sealed interface ChangePlan {
             return known.addresses().equals(member)
                     ? new Nothing()
                     : new Refusal(
-                            "%s is a member already, at %s: choose another id, or change its addresses with \"members update\""
+                            "%s is already a member, at %s: choose another id, or change its addresses with \"members update\""
                                     .formatted(known.id(), known.raftAddress()));
         }
         if (now.all().size() >= MAX_MEMBERS) {
@@ -196,7 +196,7 @@ sealed interface ChangePlan {
         }
         if (alive.contains(id)) {
             return new Refusal(
-                    "%s still runs with its data: stop it first if its disk is to be replaced"
+                    "%s is still running with its data: stop it first if its disk is to be replaced"
                             .formatted(id));
         }
         return moved(now, old, record(now, by, ""), alive);
@@ -305,7 +305,7 @@ sealed interface ChangePlan {
             List<String> taken = List.of(other.raftAddress(), other.clientAddress());
             boolean isTaken = taken.contains(member.raft()) || taken.contains(member.client());
             if (isTaken && !other.id().equals(member.id())) {
-                return "%s has one of the addresses %s and %s already: give each member its own"
+                return "%s already has one of the addresses %s and %s: give each member its own"
                         .formatted(other.id(), member.raft(), member.client());
             }
         }

@@ -109,8 +109,9 @@ public final class GraceKeeper {
         if (System.nanoTime() - loggedNanos >= LOG_INTERVAL_NANOS) {
             loggedNanos = System.nanoTime();
             LOG.warn(
-                    "The grace period starts again, because node {} still runs with the data of"
-                            + " another cluster: stop it, and start it with an empty data directory",
+                    "The grace period starts again, because node {} is still running with the data"
+                            + " of another cluster: stop it, and start it with an empty data"
+                            + " directory",
                     nodeId);
         }
     }

@@ -278,7 +278,7 @@ public final class MemberRegistry implements Introductions {
             meet(peer);
         }
         if (!now.isMember()) {
-            return "node %s is no member yet".formatted(nodeId);
+            return "node %s is not a member yet".formatted(nodeId);
         }
         if (peer == null) {
             // During an upgrade, some members do not know the ids of their disks yet.
@@ -297,7 +297,7 @@ public final class MemberRegistry implements Introductions {
         if (objection != null) {
             return logRefusal(objection);
         }
-        return its.isMember() ? null : "node %s is no member yet".formatted(peer.nodeId());
+        return its.isMember() ? null : "node %s is not a member yet".formatted(peer.nodeId());
     }
 
     /** Returns why the node does not belong to the cluster, or null if it does. */
@@ -305,7 +305,7 @@ public final class MemberRegistry implements Introductions {
         Enrollment own = now;
         MemberRecord known = own.member(id).orElse(null);
         if (!own.isMember()) {
-            return "node %s is no member any more".formatted(nodeId);
+            return "node %s is no longer a member".formatted(nodeId);
         }
         // Before the members were in the replicated state, a disk or a member may be unknown.
         boolean isUnknown = known == null || known.disk().isEmpty();
@@ -314,9 +314,9 @@ public final class MemberRegistry implements Introductions {
         }
         return known == null
                 ? "node %s was removed from the cluster: stop it".formatted(id)
-                : ("node %s has returned with another disk, and has lost what it"
-                                + " acknowledged: restore its data directory, or replace"
-                                + " it (docs/operations.md, \"A disk is lost\")")
+                : ("node %s has returned with a different disk, and has lost what it acknowledged:"
+                                + " restore its data directory, or replace it (docs/operations.md, \"A"
+                                + " disk is lost\")")
                         .formatted(id);
     }
 
@@ -373,7 +373,9 @@ public final class MemberRegistry implements Introductions {
             become(next);
             return true;
         } catch (IOException | NodeStartException | UncheckedIOException failure) {
-            LOG.warn("The members cannot be saved, and are learnt again: {}", failure.getMessage());
+            LOG.warn(
+                    "The members cannot be saved, and will be fetched again: {}",
+                    failure.getMessage());
             return false;
         }
     }

@@ -159,7 +159,7 @@ public final class MembershipChanger implements AutoCloseable {
                         try {
                             task.run();
                         } catch (RuntimeException failure) {
-                            LOG.warn("A change of the members is tried again", failure);
+                            LOG.warn("Retrying a membership change", failure);
                             setTurn();
                         }
                     });
@@ -186,8 +186,8 @@ public final class MembershipChanger implements AutoCloseable {
         if (!now.isKnown()) {
             answer.accept(
                     refused(
-                            "the cluster does not keep its members yet: upgrade all nodes, and try again"
-                                    + " when all are up"));
+                            "the cluster does not store its membership yet: upgrade all nodes, and"
+                                    + " try again when all are up"));
             return;
         }
         ChangePlan plan = plan(now, change);
@@ -232,8 +232,7 @@ public final class MembershipChanger implements AutoCloseable {
             case DONE ->
                     ((Verdict.Done) verdict).outcome() instanceof Outcome.Done
                             ? new Response.ChangeAccepted(group.membership().version())
-                            : refused(
-                                    "the members have just been changed: look at them, and try again");
+                            : refused("the membership has just changed: check it, and try again");
             case NOT_LEADER -> new Response.NotLeader("");
             case BUSY -> new Response.Refused(ErrorCode.BUSY, "the leader is busy: try again");
             case UNKNOWN -> new Response.Unknown(((Verdict.Unknown) verdict).why());
@@ -391,10 +390,10 @@ public final class MembershipChanger implements AutoCloseable {
                 return true;
             }
             if (found.enrollment().isMember()) {
-                await(member, "it has data of a cluster, but needs an empty data directory");
+                await(member, "it already has cluster data, but needs an empty data directory");
             }
         } else if (!member.disk().equals(disk)) {
-            await(member, "it has returned with another disk: cancel, and add it again");
+            await(member, "it has returned with a different disk: cancel, and add it again");
         } else if (found.enrollment().isMember()) {
             loggedWaits.remove(member.id());
             change(term, now, member, true);

@@ -44,17 +44,17 @@ final class Newcomers implements AutoCloseable {
         }
         if (!found.nodeId().equals(member.id())) {
             return no(
-                    "at %s answers node %s, not %s: correct the id or the address"
+                    "the node at %s is %s, not %s: correct the id or the address"
                             .formatted(member.raft(), found.nodeId(), member.id()));
         }
         if (found.enrollment().state() == State.EMPTY) {
             return no(
-                    "%s has not found the cluster yet: see that its \"members\" have one that lives, and try again"
+                    "%s has not found the cluster yet: check that its \"members\" includes a running member, and try again"
                             .formatted(member.id()));
         }
         if (found.enrollment().state() != State.WAITING) {
             return no(
-                    "%s at %s has data of a cluster: start it with an empty data directory"
+                    "%s at %s already has cluster data: start it with an empty data directory"
                             .formatted(member.id(), member.raft()));
         }
         String configured =

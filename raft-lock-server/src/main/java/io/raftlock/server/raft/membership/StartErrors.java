@@ -9,15 +9,16 @@ public final class StartErrors {
 
     /** Says that a restored cluster has replaced that of the node. */
     public static String superseded(GroupSettings settings) {
-        return ("node %s has the data of a cluster that \"restore\" or \"recover\" has replaced, and"
-                        + " must not serve again: to join the new cluster, move %s away and start the node empty;"
-                        + " to go on with this data instead, stop all nodes and run \"raft-lock recover\" here")
+        return ("node %s has the data of a cluster that \"restore\" or \"recover\" has replaced,"
+                        + " and must not serve again: to join the new cluster, move %s away and"
+                        + " start the node empty; to continue with this data instead, stop all"
+                        + " nodes and run \"raft-lock recover\" here")
                 .formatted(settings.nodeId(), settings.storage().directory());
     }
 
     static String removed(GroupSettings settings) {
-        return ("node %s was removed from its cluster, and takes no part any more: to add it"
-                        + " again, move %s away and start it empty")
+        return ("node %s was removed from its cluster, and no longer takes part: to add it again,"
+                        + " move %s away and start it empty")
                 .formatted(settings.nodeId(), settings.storage().directory());
     }
 
@@ -37,11 +38,11 @@ public final class StartErrors {
      */
     static NodeStartException lostDisk(GroupSettings settings, String witness) {
         return new NodeStartException(
-                ("node %s has no data in %s, but its cluster exists already, according to %s: without its"
-                                + " data it would endanger locks that are held. If \"data-dir\" is wrong or a"
-                                + " disk is not mounted, correct that; if the disk is lost, run \"raft-lock"
-                                + " members replace %s\" and start the node again (docs/operations.md, \"A disk"
-                                + " is lost\")")
+                ("node %s has no data in %s, but its cluster already exists, according to %s:"
+                                + " without its data it would endanger locks that are held. If"
+                                + " \"data-dir\" is wrong or a disk is not mounted, correct that; if the"
+                                + " disk is lost, run \"raft-lock members replace %s\" and start the node"
+                                + " again (docs/operations.md, \"A disk is lost\")")
                         .formatted(
                                 settings.nodeId(),
                                 settings.storage().directory(),

@@ -280,8 +280,8 @@ public final class CheckedLog implements LogStorage {
                                 DiskFault.explain(
                                         directory,
                                         failure,
-                                        "check its disk and make room if it is full,"
-                                                + " then start the node again")),
+                                        "check its disk and free up space if it is full, then start"
+                                                + " the node again")),
                 failure);
     }
 

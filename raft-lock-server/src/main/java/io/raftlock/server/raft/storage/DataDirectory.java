@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public final class DataDirectory implements AutoCloseable {
     /** What an operator has to do if a part is damaged, but not the vote. */
     public static final String REBUILD =
-            "keep it as it is, and rebuild the node from a snapshot of the leader's, as"
-                    + " docs/operations.md says under \"Rebuild a node\"";
+            "keep it as it is, and rebuild the node from the leader's snapshot, as described in"
+                    + " docs/operations.md under \"Rebuild a node\"";
 
     private static final String FORMAT = "format=1";
     private static final String LOCK = "lock";
@@ -60,8 +60,8 @@ public final class DataDirectory implements AutoCloseable {
             throw unusable(root, failure);
         } catch (IllegalArgumentException damage) {
             throw new NodeStartException(
-                    ("file %s is damaged (%s): put back what was there when the node last ran, or"
-                                    + " do not start it again")
+                    ("file %s is damaged (%s): restore it exactly as it was when the node last"
+                                    + " ran, or do not start it again")
                             .formatted(file, damage.getMessage()),
                     damage);
         }
@@ -107,8 +107,7 @@ public final class DataDirectory implements AutoCloseable {
                                 DiskFault.explain(
                                         root,
                                         failure,
-                                        "the user that runs the node must be able to write"
-                                                + " it")),
+                                        "the user that runs the node needs write access to it")),
                 failure);
     }
 
@@ -161,8 +160,8 @@ public final class DataDirectory implements AutoCloseable {
             // An interrupted first start leaves a lock file and empty parts.
             if (files.anyMatch(file -> !isLeftOver(file))) {
                 throw new NodeStartException(
-                        ("data directory %s holds files but no \"%s\" file, so it does "
-                                        + "not belong to raft-lock: name an empty or missing directory")
+                        ("data directory %s holds files but no \"%s\" file, so it does not belong"
+                                        + " to raft-lock: use an empty or new directory")
                                 .formatted(root, IDENTITY));
             }
         }
@@ -187,8 +186,8 @@ public final class DataDirectory implements AutoCloseable {
         if (!tryLock(channel)) {
             channel.close();
             throw new NodeStartException(
-                    ("data directory %s is in use by another process: stop that one, or "
-                                    + "give each node a directory of its own")
+                    ("data directory %s is in use by another process: stop that process, or give"
+                                    + " each node a directory of its own")
                             .formatted(root));
         }
         return channel;
@@ -214,8 +213,8 @@ public final class DataDirectory implements AutoCloseable {
         for (String part : PARTS) {
             if (!Files.isDirectory(root.resolve(part))) {
                 throw new NodeStartException(
-                        ("data directory %s lacks its part \"%s\", and a node without its log"
-                                        + " or its vote endangers the cluster: put back what was there when"
+                        ("data directory %s is missing \"%s\", and a node without its log or its"
+                                        + " vote endangers the cluster: restore it exactly as it was when"
                                         + " the node last ran, or do not start it again")
                                 .formatted(root, part));
             }
@@ -233,16 +232,15 @@ public final class DataDirectory implements AutoCloseable {
             List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
             if (lines.isEmpty() || !lines.get(0).equals(FORMAT)) {
                 throw new NodeStartException(
-                        ("data directory %s does not have the format that this version "
-                                        + "knows (%s): run the version that "
-                                        + "made it, or a newer one")
+                        ("data directory %s does not have the format that this version supports"
+                                        + " (%s): run the version that created it, or a newer one")
                                 .formatted(root, FORMAT));
             }
             if (lines.size() != 3
                     || !lines.get(1).startsWith("cluster=")
                     || !lines.get(2).startsWith("node=")) {
                 throw new NodeStartException(
-                        "file %s is damaged: it should say format, cluster and node"
+                        "file %s is damaged: it should contain the format, cluster and node"
                                 .formatted(file));
             }
             return new Identity(
@@ -253,10 +251,8 @@ public final class DataDirectory implements AutoCloseable {
         void requireSame(Identity own, Path root) throws NodeStartException {
             if (!equals(own)) {
                 throw new NodeStartException(
-                        ("data directory %s belongs to node \"%s\" of cluster \"%s\", but "
-                                        + "this is node \"%s\" of "
-                                        + "cluster \"%s\": name the directory of "
-                                        + "this node")
+                        ("data directory %s belongs to node \"%s\" of cluster \"%s\", but this is"
+                                        + " node \"%s\" of cluster \"%s\": use this node's own directory")
                                 .formatted(root, nodeId, cluster, own.nodeId, own.cluster));
             }
         }

@@ -12,11 +12,11 @@ import java.util.Locale;
 
 /** Why an undamaged disk accepts no writes. */
 public enum DiskFault {
-    FULL("no space left", "the disk is full", "make room and start the node again"),
+    FULL("no space left", "the disk is full", "free up space and start the node again"),
     QUOTA(
             "quota exceeded",
             "the disk quota of the node's user is used up",
-            "make room or raise the quota, and start the node again"),
+            "free up space or raise the quota, and start the node again"),
     READ_ONLY(
             "read-only file system",
             "the file system is read-only",

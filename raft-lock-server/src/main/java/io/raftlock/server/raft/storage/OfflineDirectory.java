@@ -80,8 +80,8 @@ public final class OfflineDirectory implements AutoCloseable {
     static void requireNoneInterrupted(Path root) throws NodeStartException {
         if (Files.exists(root.resolve(REPLACEMENT)) || Files.exists(root.resolve(DRAFT))) {
             throw new NodeStartException(
-                    ("the content of data directory %s was being replaced when that was"
-                                    + " interrupted: run the same command (restore or recover) again")
+                    ("the replacement of data directory %s was interrupted: run the same command"
+                                    + " (restore or recover) again")
                             .formatted(root));
         }
     }

@@ -144,7 +144,7 @@ final class VoteFile implements Closeable {
             return first;
         }
         if (second == null) {
-            throw new DamagedVoteException("is damaged, in both its copies");
+            throw new DamagedVoteException("is damaged in both copies");
         }
         return second;
     }

@@ -34,13 +34,13 @@ public final class VoteStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteStorage.class);
 
     private static final String DO_NOT_RESTART =
-            ": restore nothing and do not start it again, as it could make a second leader; the"
-                    + " cluster continues while a majority of its members is alive (see \"a machine is"
-                    + " lost for good\" in docs/operations.md)";
+            ": restore nothing and do not start it again, as it could cause a second leader to be"
+                    + " elected; the cluster continues while a majority of its members is alive"
+                    + " (see \"a machine is lost for good\" in docs/operations.md)";
 
     private static final String REPAIR =
-            "check that the user that runs the node may write it and that its disk works, then"
-                    + " start the node again";
+            "check that the user that runs the node has write access to it and that its disk"
+                    + " works, then start the node again";
 
     private final Path path;
 
@@ -95,8 +95,8 @@ public final class VoteStorage implements RaftMetaStorage {
         }
         if (opened.wasHalfDamaged()) {
             LOG.warn(
-                    "One of the two copies of the node's vote in {} is damaged: the other one counts"
-                            + " and replaces it",
+                    "One of the two copies of the node's vote in {} is damaged: the other copy is"
+                            + " used and replaces it",
                     path);
         }
         // This repairs a damaged copy. It also shows now whether the vote can be saved, and loads

@@ -158,7 +158,8 @@ public final class NettyRpcServer implements RpcServer {
 
     private void admit(Channel channel) {
         if (!limit.admit(channel, System.nanoTime())) {
-            CloseOnError.CLOSED.close(channel, "there are %d already".formatted(MAX_CONNECTIONS));
+            CloseOnError.CLOSED.close(
+                    channel, "%d connections are already open".formatted(MAX_CONNECTIONS));
             return;
         }
         connections.add(channel);

@@ -16,7 +16,7 @@ final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
     private static final Message EXPECTS_TLS =
             InboundConnection.error(
                     RaftError.EACCES,
-                    "this node takes connections with TLS alone: set \"tls\" on all nodes");
+                    "this node accepts only TLS connections: set \"tls\" on all nodes");
 
     static void replaceConnection(ChannelPipeline pipeline) {
         pipeline.replace(InboundConnection.class, null, new PlainRefusal());

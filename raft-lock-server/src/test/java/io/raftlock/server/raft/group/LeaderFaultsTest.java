@@ -106,7 +106,7 @@ class LeaderFaultsTest {
             String first = group.leaderId();
             String named = group.follower();
             assertThat(transfer(group.nodes.get(named), first))
-                    .contains(named + " does not lead: try again");
+                    .contains(named + " is not the leader: try again");
             assertThat(transfer(group.leader(), "n9"))
                     .contains("found no voter with that id, expected one of n1, n2, n3");
             assertThat(transfer(group.leader(), first)).isEmpty();

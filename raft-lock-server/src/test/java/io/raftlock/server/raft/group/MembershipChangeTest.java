@@ -151,7 +151,7 @@ class MembershipChangeTest {
             assertThat(change(group, replace))
                     .isInstanceOfSatisfying(
                             Response.Refused.class,
-                            refused -> assertThat(refused.message()).contains("still runs"));
+                            refused -> assertThat(refused.message()).contains("is still running"));
             group.halt(lost);
             wipe(group.data(lost));
             while (change(group, replace) instanceof Response.Refused) {

@@ -81,7 +81,7 @@ class RefoundedClusterTest {
                                     .warnings()
                                     .equals(
                                             List.of(
-                                                    "failure tolerance is 0 instead of 1 (n2 is awaited)")),
+                                                    "failure tolerance is 0 instead of 1 (n2 has not joined yet)")),
                     "the leader knows that n2 is missing");
             startEmpty(group, "n2");
             TestGroup.await(() -> voters(group).size() == 3, "all others are added");

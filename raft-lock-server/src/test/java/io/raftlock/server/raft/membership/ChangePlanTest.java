@@ -58,7 +58,9 @@ class ChangePlanTest {
                 .isEqualTo(new ChangePlan.Nothing());
 
         MemberAddresses taken = new MemberAddresses("n4", "n4:7101", "n2:7101");
-        assertRefused(ChangePlan.of(THREE, new MembershipChange.Add(taken), ALL), "n2 has one of");
+        assertRefused(
+                ChangePlan.of(THREE, new MembershipChange.Add(taken), ALL),
+                "n2 already has one of");
         MemberAddresses known = new MemberAddresses("n2", "n9:7101", "n9:7401");
         assertRefused(ChangePlan.of(THREE, new MembershipChange.Add(known), ALL), "n2:7101");
     }
@@ -87,7 +89,7 @@ class ChangePlanTest {
     @Test
     void aLostDiskIsReplacedOnlyWhenItsNodeHasStopped() {
         MembershipChange replace = new MembershipChange.Replace("n2", at("n2"));
-        assertRefused(ChangePlan.of(THREE, replace, ALL), "n2 still runs");
+        assertRefused(ChangePlan.of(THREE, replace, ALL), "n2 is still running");
         assertThat(steps(ChangePlan.of(THREE, replace, Set.of("n1", "n3"))))
                 .containsExactly(remove("n2"), add(at("n2"), "", 1));
     }
@@ -190,7 +192,7 @@ class ChangePlanTest {
                         new MembershipChange.Update(
                                 new MemberAddresses("n2", "n2:7101", "n3:7401")),
                         ALL),
-                "n3 has one of");
+                "n3 already has one of");
         assertRefused(
                 ChangePlan.of(
                         THREE,
@@ -203,6 +205,6 @@ class ChangePlanTest {
                         RESTORED,
                         new MembershipChange.Add(new MemberAddresses("n4", "n4:7101", "n3:7401")),
                         Set.of("n1")),
-                "n3 has one of");
+                "n3 already has one of");
     }
 }

@@ -224,7 +224,7 @@ class CheckedLogTest {
         CheckedLog nowhere = new CheckedLog(full.resolve("log"), failures, new Histogram());
         assertThat(isOpened(nowhere)).isFalse();
         assertThat(failures.startFailed().what())
-                .contains("cannot be opened", "the disk is full", "0 MiB free", "make room")
+                .contains("cannot be opened", "the disk is full", "0 MiB free", "free up space")
                 .doesNotContain("damaged");
         assertThat(Files.exists(full.resolve("log"))).isFalse();
         open();

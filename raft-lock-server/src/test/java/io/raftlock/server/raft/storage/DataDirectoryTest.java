@@ -80,7 +80,7 @@ class DataDirectoryTest {
     void aMissingPartIsNotCreatedAgain() throws Exception {
         DataDirectory.open(temp, "c", "n1").close();
         Files.delete(temp.resolve("meta"));
-        assertRefused(temp, "c", "n1", "lacks its part \"meta\"");
+        assertRefused(temp, "c", "n1", "is missing \"meta\"");
         assertThat(temp.resolve("meta")).doesNotExist();
     }
 

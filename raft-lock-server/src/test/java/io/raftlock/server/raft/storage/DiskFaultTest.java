@@ -26,9 +26,9 @@ class DiskFaultTest {
     void aDiskThatAcceptsNoWritesIsReportedWithAdvice() {
         assertThat(explained(new FileSystemException("f", null, "No space left on device")))
                 .startsWith("(the disk is full, ")
-                .endsWith("MiB free): make room and start the node again");
+                .endsWith("MiB free): free up space and start the node again");
         assertThat(explained(new RocksDBException("While appending to f: Disk quota exceeded")))
-                .startsWith("(the disk quota of the node's user is used up): make room");
+                .startsWith("(the disk quota of the node's user is used up): free up space");
         assertThat(explained(new UncheckedIOException(new IOException("f: Read-only file system"))))
                 .startsWith("(the file system is read-only): find out why");
     }

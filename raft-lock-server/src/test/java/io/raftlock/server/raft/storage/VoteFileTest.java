@@ -94,7 +94,7 @@ class VoteFileTest {
         StoredFiles.flipBit(file, COPY_BYTES + 20);
         assertThatThrownBy(this::read)
                 .isInstanceOf(DamagedVoteException.class)
-                .hasMessage("is damaged, in both its copies");
+                .hasMessage("is damaged in both copies");
         Files.write(file, new byte[0]);
         assertThatThrownBy(this::read).isInstanceOf(DamagedVoteException.class);
     }
