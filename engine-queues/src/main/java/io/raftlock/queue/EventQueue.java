@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A queue whose events are handled one at a time, in the order of their publication. A thread that
- * publishes to an idle queue has the turn: it handles the events itself, see {@link InPlace}, or
- * wakes the queue's own thread and passes the turn to it. Until the queue is idle again, other
- * threads only add their events. Any thread may publish.
+ * A queue whose events are handled one at a time, in the order in which they were published. A
+ * thread that publishes to an idle queue has the turn: it handles the events itself (see {@link
+ * InPlace}) or wakes the queue's own thread and passes the turn to it. Until the queue is idle
+ * again, other threads only add their events. Any thread may publish.
  */
 public final class EventQueue<E> {
     /**
@@ -40,7 +40,7 @@ public final class EventQueue<E> {
         /**
          * Handles one event.
          *
-         * @param isLast whether no other event is known to wait
+         * @param isLast whether no other event is known to be waiting
          */
         void handle(E event, boolean isLast);
     }
@@ -49,8 +49,8 @@ public final class EventQueue<E> {
      * Creates a queue without starting its thread.
      *
      * @param capacity number of events that may wait
-     * @param isForOwnThread whether only the queue's own thread may handle the events. That is so
-     *     for the queue that writes the log: if a follower's I/O thread wrote it, the follower
+     * @param isForOwnThread whether only the queue's own thread may handle the events. This is the
+     *     case for the queue that writes the log: if a follower's I/O thread wrote it, the follower
      *     could receive nothing while its disk is stalled
      */
     public EventQueue(
@@ -101,7 +101,7 @@ public final class EventQueue<E> {
         }
     }
 
-    /** Passes the turn to the queue's thread. Only for the thread that has it. */
+    /** Passes the turn to the queue's thread. Only the thread that has the turn may call this. */
     void wakeThread() {
         isThreadsTurn = true;
         LockSupport.unpark(thread);

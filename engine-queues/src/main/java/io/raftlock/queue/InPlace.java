@@ -74,7 +74,7 @@ public final class InPlace {
         }
     }
 
-    /** Returns the name of the queue whose event this thread is handling, or an empty text. */
+    /** Returns the name of the queue whose event this thread is handling, or an empty string. */
     public static String handledQueue() {
         EventQueue<?> now = ofThread().handled;
         return now == null ? "" : now.name();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Options of an acquire. Immutable: each method returns a changed copy.
+ * Options for acquiring a lock. Instances are immutable: each method returns a modified copy.
  *
  * <pre>{@code
  * AcquireOptions nightly =
@@ -64,9 +64,10 @@ public final class AcquireOptions {
     }
 
     /**
-     * Keeps the lock taken for at least that time, counted from the grant, though it was released
-     * or the program has ended. So a short job does not run again on a machine whose clock is
-     * behind. Only for locks with one holder, and not for sets of locks.
+     * Keeps the lock unavailable to others for at least the given time, counted from the grant,
+     * even if it is released earlier or the application exits. This keeps a short job from running
+     * again on a machine whose clock is behind. Applies only to a single mutex, not to lock sets,
+     * read-write locks or semaphores.
      *
      * @param shortest rounded up to whole milliseconds; at most ten years, and not more than {@link
      *     #maxHold}
@@ -79,15 +80,16 @@ public final class AcquireOptions {
     }
 
     /**
-     * Returns options with which {@link RaftLockClient#takeUp} ends the {@link #minHold} that the
-     * detached hold had, so that only that of these options counts. Other calls ignore this.
+     * Returns options with which {@link RaftLockClient#takeUp} discards the {@link #minHold} of the
+     * detached hold, so that only the one in these options applies. Other calls ignore this
+     * setting.
      */
     public AcquireOptions replacingMinHold() {
         return with(next -> next.replacesMinHold = true);
     }
 
     /**
-     * Attaches a text that is shown to anyone who asks for the holder of the lock ({@link
+     * Attaches a string that is shown to anyone who looks up the holder of the lock ({@link
      * RaftLockClient#describe}).
      *
      * @param text at most 1024 bytes of UTF-8
@@ -100,11 +102,11 @@ public final class AcquireOptions {
     }
 
     /**
-     * Reports the place in the queue if the acquire has to wait: once, when it is queued, and not
-     * as the queue moves on. The listener runs on the client's callback executor; what it throws is
-     * logged and has no other effect.
+     * Reports the position in the queue if the acquire has to wait. The position is reported once,
+     * when the acquire is queued, and not again as the queue advances. The listener runs on the
+     * client's callback executor; any exception it throws is logged and has no other effect.
      *
-     * @param listener receives the initial place
+     * @param listener receives the initial position
      */
     public AcquireOptions onProgress(Consumer<? super QueuePosition> listener) {
         IntConsumer report =
@@ -113,10 +115,10 @@ public final class AcquireOptions {
     }
 
     /**
-     * Sets what the acquire does while the cluster does not serve this client. Default: the policy
-     * of the client ({@link RaftLockClient.Builder#whenUnavailable}).
+     * Sets what the acquire does while the cluster is unavailable to this client. Default: the
+     * policy of the client ({@link RaftLockClient.Builder#whenUnavailable}).
      *
-     * @param policy for this acquire
+     * @param policy the policy for this acquire
      */
     public AcquireOptions whenUnavailable(UnavailablePolicy policy) {
         Objects.requireNonNull(policy, "policy");
@@ -124,21 +126,22 @@ public final class AcquireOptions {
     }
 
     /**
-     * Makes an acquire with a time limit tell a taken lock from an outage. It ends without the lock
-     * only if the cluster has said that the lock is taken, and a leader still serves the client
-     * when the time is up. Otherwise it fails with {@link ClusterUnavailableException}, as it may
-     * if the time is too short to connect.
+     * Makes a timed acquire distinguish a held lock from an outage. The acquire returns without the
+     * lock only if the cluster has reported that the lock is held, and the client is still
+     * connected to a leader when the time is up. Otherwise it fails with {@link
+     * ClusterUnavailableException}, which can also happen if the time is too short to connect.
      */
     public AcquireOptions failIfUnavailable() {
         return with(next -> next.failsIfUnavailable = true);
     }
 
     /**
-     * Names who acquires, where several grants belong to one piece of work, such as a request that
-     * threads hand to each other. If it waits for somebody who waits for one of its other locks,
-     * the acquire is refused with {@link RefusalCode#DEADLOCK}, as for threads; and if it has the
-     * lock already, with {@link RefusalCode#ALREADY_HELD}. An owner must not wait for two locks at
-     * once. Threads are owners by themselves: only for grants.
+     * Names the owner of the acquire, for cases where several grants belong to one unit of work,
+     * such as a request that passes between threads. If the owner would wait for someone who is
+     * waiting for one of its other locks, the acquire is refused with {@link RefusalCode#DEADLOCK},
+     * as it is for threads. If the owner already holds the lock, the acquire is refused with {@link
+     * RefusalCode#ALREADY_HELD}. An owner must not wait for two locks at once. This option applies
+     * only to grants, because a thread is its own owner.
      *
      * @param name unique within the client for as long as the work lasts
      */
@@ -151,16 +154,17 @@ public final class AcquireOptions {
     }
 
     /**
-     * Lets the lock stay with this client for that time after its release. Whoever takes it next in
-     * this client has it at once, without a message, and with a greater token. As soon as anybody
-     * else asks for it, it is given back: at once, or when the present hold ends. If this client
-     * dies, others wait for the end of its session, as if it had held the lock. Default: the time
-     * of the client ({@link RaftLockClient.Builder#cacheFor}).
+     * Caches the lock in this client for the given time after it is released. The next acquire in
+     * this client succeeds at once, without contacting the cluster, and gets a greater token. As
+     * soon as another client asks for the lock, it is returned to the cluster: immediately, or when
+     * the current hold ends. If this client dies, others wait for its session to expire, as if it
+     * had held the lock. Default: the setting of the client ({@link
+     * RaftLockClient.Builder#cacheFor}).
      *
      * <p>Has no effect with {@link #maxHold}, {@link #minHold} or {@link #owner(String)}, or on
-     * anything but single locks that have one holder.
+     * anything but a single mutex.
      *
-     * @param time at most ten years; zero to give the lock back with its release
+     * @param time at most ten years; zero disables caching
      * @throws IllegalArgumentException if the time is negative, or more than ten years
      */
     public AcquireOptions cacheFor(Duration time) {
@@ -169,15 +173,16 @@ public final class AcquireOptions {
 
     /**
      * Sets whether {@link DistributedLock#unlock}, {@link LockGrant#release} and {@link
-     * LockGrant#close} return without waiting for the cluster. A caller that takes one lock after
-     * another then needs one round trip for each instead of two. Default: the setting of the client
-     * ({@link RaftLockClient.Builder#asyncRelease}).
+     * LockGrant#close} return without waiting for the cluster. A caller that acquires one lock
+     * after another then needs one round trip for each instead of two. Default: the setting of the
+     * client ({@link RaftLockClient.Builder#asyncRelease}).
      *
      * <p>This client's later acquires and queries see the lock as released, and {@link
-     * RaftLockClient#close} waits for the release. Other clients find the lock taken until the
-     * release has arrived. A loss that the client knows of is still thrown. One that it learns of
-     * later is logged, and reported to {@link SessionListener#onLostBeforeRelease} and {@link
-     * LockGrant#lost}. While 1,024 releases are outstanding, further ones wait.
+     * RaftLockClient#close} waits for the release. Other clients see the lock as held until the
+     * release has arrived. A loss that the client already knows of still causes an exception. One
+     * that it learns of later is logged, and reported to {@link
+     * SessionListener#onLostBeforeRelease} and {@link LockGrant#lost}. While 1,024 releases are
+     * outstanding, further ones wait.
      *
      * <p>Has no effect on {@link LockGrant#releaseAsync}, {@link LockGrant#detach}, {@link
      * DistributedLock#runAsync} or elections.
@@ -190,19 +195,21 @@ public final class AcquireOptions {
 
     /**
      * Lets callers in this client queue locally for a {@linkplain #cacheFor cached} lock, and pass
-     * it on without a message, each with a greater token. This is for a lock that many threads of a
-     * few processes want. It gives up strict first-come-first-served order: once another client
-     * waits, the lock is passed on at most {@code maxTurns} more times, and not after {@code
-     * maxTime}. Then it goes to the head of the cluster's queue. Default: the limits of the client
-     * ({@link RaftLockClient.Builder#localHandOff}).
+     * it on without contacting the cluster, each with a greater token. This is for a lock that many
+     * threads in a few processes compete for. It gives up strict first-come-first-served order:
+     * once another client is waiting, the lock is passed on at most {@code maxTurns} more times,
+     * and not after {@code maxTime}. Then it goes to the head of the cluster's queue. Default: the
+     * limits of the client ({@link RaftLockClient.Builder#localHandOff}).
      *
-     * <p>Needs {@link #cacheFor}. Has no effect where that has none, with {@link #onProgress}, or
-     * for a thread that holds another lock: such acquires wait in the cluster's queue.
+     * <p>Requires {@link #cacheFor}. Has no effect where caching has none, with {@link
+     * #onProgress}, or for a thread that holds another lock: such acquires wait in the cluster's
+     * queue.
      *
      * @param maxTurns zero to turn local hand-off off
-     * @param maxTime counted from when this client learns that another one waits. It does not end
-     *     the hold that is under way
-     * @throws IllegalArgumentException if a limit is negative, or only the time is zero
+     * @param maxTime counted from when this client learns that another client is waiting. It does
+     *     not end the current hold
+     * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and
+     *     {@code maxTurns} is not
      */
     public AcquireOptions localHandOff(int maxTurns, Duration maxTime) {
         HandOffLimit limit = new HandOffLimit(maxTurns, maxTime);

@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A candidate in a {@link LeaderElection}. It remains one until it resigns or its client is closed:
- * if its session is lost, and with it the leadership or the place in the queue, it campaigns again
- * by itself. All methods are safe for use by several threads.
+ * if its session is lost, and with it the leadership or its position in the queue, it campaigns
+ * again automatically. All methods are safe for use by several threads.
  */
 public interface Candidate extends AutoCloseable {
 
-    /** Returns whether this candidate is the leader, by the clock of this process. */
+    /** Returns whether this candidate is the leader, according to the local clock. */
     default boolean isLeader() {
         return token().isPresent();
     }
@@ -20,9 +20,10 @@ public interface Candidate extends AutoCloseable {
 
     /**
      * Ends the candidacy. If the candidate is the leader, {@link LeaderListener#onRevoked} is
-     * called first, or its {@link LeaderTask} is interrupted; when that has returned, the next
-     * candidate can be elected. Waits until then, unless the listener or task itself calls this
-     * method. Not interruptible; the interrupt flag stays set. A second call has no further effect.
+     * called first, or its {@link LeaderTask} is interrupted; once the listener or task has
+     * returned, the next candidate can be elected. This method waits until then, unless the
+     * listener or task itself calls this method. Not interruptible; the interrupt flag stays set. A
+     * second call has no further effect.
      *
      * <p>Once the JVM is shutting down, it waits for at most five seconds, because a listener that
      * calls {@link System#exit} never returns. The lock then stays held until the client is closed

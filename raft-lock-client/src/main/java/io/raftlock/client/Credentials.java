@@ -3,15 +3,17 @@ package io.raftlock.client;
 import java.util.Objects;
 
 /**
- * The name and the secret of a user of the cluster, as {@code raft-lock users add} has printed it.
+ * The name of a cluster user, and the secret that {@code raft-lock users add} printed for it.
  *
- * @param user the name
- * @param secret never printed or logged. White space around it, such as the line end of a file, is
- *     removed
+ * @param user the user name
+ * @param secret the secret, which is never printed or logged. Surrounding whitespace, such as a
+ *     trailing newline, is removed
  */
 public record Credentials(String user, String secret) {
     /**
-     * @throws IllegalArgumentException if one of them is empty
+     * Creates credentials.
+     *
+     * @throws IllegalArgumentException if the user name or the secret is empty
      */
     public Credentials {
         Objects.requireNonNull(user, "user");
@@ -23,7 +25,7 @@ public record Credentials(String user, String secret) {
         }
     }
 
-    /** Returns the name alone. */
+    /** Returns a string with the user name but not the secret. */
     @Override
     public String toString() {
         return "Credentials[" + user + "]";

@@ -4,16 +4,16 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * A lock that stays taken though no program holds it, until one takes it up ({@link
- * RaftLockClient#takeUp}) or its time is over. It can be stored and sent as text.
+ * A lock that stays reserved without a holder, until an application takes it up ({@link
+ * RaftLockClient#takeUp}) or the reservation expires. It can be stored and sent as text.
  *
  * <pre>{@code
  * String text = lock.acquire().detach(Duration.ofHours(8)).toText();
- * // later, in this or another program
+ * // later, in this or another application
  * Optional<LockGrant> grant = client.takeUp(DetachedHold.parse(text));
  * }</pre>
  *
- * <p>Whoever knows the text can take the lock up, once.
+ * <p>Anyone who has the text can take the lock up, once.
  */
 public final class DetachedHold {
     private static final int SECRET_DIGITS = 16;
@@ -34,9 +34,8 @@ public final class DetachedHold {
     }
 
     /**
-     * Returns the token with which the cluster granted the hold. It is the highest of the lock
-     * until somebody takes the hold up, unless the lock was cached: then it is that of its first
-     * use.
+     * Returns the token with which the cluster granted the hold. It is the lock's highest token
+     * until the hold is taken up. If the lock was cached, it is the token of its first use instead.
      */
     public FencingToken token() {
         return token;
@@ -46,15 +45,15 @@ public final class DetachedHold {
         return secret;
     }
 
-    /** Returns a text from which {@link #parse} makes an equal object. */
+    /** Returns a string from which {@link #parse} creates an equal object. */
     public String toText() {
         return "%d:%s:%s".formatted(token.value(), HexFormat.of().toHexDigits(secret), lockName);
     }
 
     /**
-     * Returns the detached hold that {@link #toText} described.
+     * Returns the detached hold described by a string from {@link #toText}.
      *
-     * @throws IllegalArgumentException if the text is not from there
+     * @throws IllegalArgumentException if the text was not produced by {@link #toText}
      */
     public static DetachedHold parse(String text) {
         String[] parts = text.split(":", 3);
@@ -85,7 +84,7 @@ public final class DetachedHold {
         return Objects.hash(lockName, token, secret);
     }
 
-    /** Does not show the secret. */
+    /** Returns a description that omits the secret. */
     @Override
     public String toString() {
         return "DetachedHold[%s, token %d]".formatted(lockName, token.value());

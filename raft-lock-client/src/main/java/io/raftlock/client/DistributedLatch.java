@@ -3,19 +3,20 @@ package io.raftlock.client;
 import java.time.Duration;
 
 /**
- * A latch that programs wait for until it has been counted down, as with {@link
- * java.util.concurrent.CountDownLatch}. It opens once and stays open: use a name for each occasion.
+ * A distributed counterpart of {@link java.util.concurrent.CountDownLatch}. It opens when its count
+ * reaches zero, and stays open for as long as the cluster stores it. Use a new name for each
+ * occasion.
  *
  * <pre>{@code
- * client.latch("import/2026-12-21", 3).countDown(); // by each of three programs
+ * client.latch("import/2026-12-21", 3).countDown(); // by each of three applications
  * client.latch("import/2026-12-21", 3).await();     // by all that need the result
  * }</pre>
  *
- * <p>The cluster keeps the count, so it outlives the programs that counted. It stores a latch from
- * its first count-down; reading or awaiting one stores nothing. A closed latch stays until it is
- * {@linkplain #delete deleted} or its {@linkplain #countDown(int, Duration) lifetime} ends. An open
- * one may also be forgotten to make room, once there are 100,000 latches. After that, the name is a
- * new latch with the full count.
+ * <p>The cluster keeps the count, so it outlives the applications that counted it down. It stores a
+ * latch from its first count-down; reading or awaiting one stores nothing. A latch is kept until it
+ * is {@linkplain #delete deleted} or its {@linkplain #countDown(int, Duration) lifetime} ends. An
+ * open latch may also be evicted to make room once there are 100,000 latches. In each case, the
+ * name then refers to a new, closed latch with the full count.
  */
 public interface DistributedLatch {
 
@@ -28,13 +29,13 @@ public interface DistributedLatch {
     }
 
     /**
-     * Counts down, but not below zero, and exactly once, also if a leader fails meanwhile. Not
-     * interruptible; the interrupt flag stays set.
+     * Counts down by the given amount, but not below zero. The count-down is applied exactly once,
+     * even if the leader fails during the call. Not interruptible; the interrupt flag stays set.
      *
      * @param by at least 1
-     * @return what remains of the count
-     * @throws ClusterUnavailableException if the cluster was not reached: nothing was counted
-     * @throws OutcomeUnknownException if there is no answer within the request timeout
+     * @return the remaining count
+     * @throws ClusterUnavailableException if the cluster could not be reached: nothing was counted
+     * @throws OutcomeUnknownException if there is no response within the request timeout
      * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use as
      *     another kind of lock, or as a latch with another count
      */
@@ -42,12 +43,12 @@ public interface DistributedLatch {
 
     /**
      * Counts down as {@link #countDown(int)} does, and sets when the cluster deletes the latch,
-     * whether it is open or not. A later count-down with a lifetime replaces that end; one without
-     * leaves it as it is.
+     * whether it is open or not. A later count-down with a lifetime replaces that deadline; one
+     * without a lifetime leaves it unchanged.
      *
      * @param by at least 1
-     * @param lifetime from now; more than zero and at most ten years
-     * @return what remains of the count
+     * @param lifetime counted from now; positive and at most ten years
+     * @return the remaining count
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
     default int countDown(int by, Duration lifetime) {
@@ -56,10 +57,10 @@ public interface DistributedLatch {
     }
 
     /**
-     * Deletes the latch with its count. If it is closed, calls of {@link #await()} that wait for it
-     * throw. Fails as {@link #countDown(int)} does.
+     * Deletes the latch and its count. If it is still closed, pending calls of {@link #await()}
+     * throw an exception. Fails as {@link #countDown(int)} does.
      *
-     * @return false if the cluster had stored no such latch
+     * @return false if the cluster had no such latch
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
     default boolean delete() {
@@ -67,7 +68,7 @@ public interface DistributedLatch {
                 getClass().getName() + " does not implement delete");
     }
 
-    /** Returns what remains of the count; fails as {@link #countDown(int)} does. */
+    /** Returns the remaining count; fails as {@link #countDown(int)} does. */
     int remaining();
 
     /**
@@ -80,7 +81,7 @@ public interface DistributedLatch {
     void await() throws InterruptedException;
 
     /**
-     * Waits until the latch is open, but not longer than that.
+     * Waits until the latch is open, or the given time has elapsed.
      *
      * @return whether it is open
      * @throws InterruptedException if interrupted while waiting

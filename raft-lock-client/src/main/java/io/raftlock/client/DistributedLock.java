@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A lock that one owner in the whole cluster holds at a time; several owners can hold the read lock
- * of a {@link DistributedReadWriteLock}.
+ * A lock that is held by at most one owner in the whole cluster at a time. As an exception, several
+ * owners can hold the read lock of a {@link DistributedReadWriteLock}.
  *
  * <pre>{@code
  * DistributedLock lock = client.lock("orders/42");
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>It can be held in two ways, by owners of their own:
+ * <p>It can be held in two ways, each with its own kind of owner:
  *
  * <ul>
  *   <li>As a {@link Lock}: owned by the thread and reentrant. All objects that one client returns
@@ -41,14 +41,14 @@ import java.util.function.Supplier;
  * </ul>
  *
  * <p>A hold lasts until it is released, its session is lost, or its {@link AcquireOptions#maxHold}
- * is over. From the moment at which it is lost by this process's clock, {@link
- * #isHeldByCurrentThread} is false and {@link #holdCount} is 0.
+ * has elapsed. As soon as it is lost according to the local clock, {@link #isHeldByCurrentThread}
+ * is false and {@link #holdCount} is 0.
  *
- * <p>A thread is told of each loss once: by one of these two methods, or by a {@link
- * LockLostException} from {@link #unlock} or from a method of {@link Lock} that takes the lock. So
- * an inner {@code lock()} never reacquires what an outer block believes it still holds. After that,
- * the thread may take the lock again, in a new session. {@link #unlock} then counts for the new
- * hold first, and each surplus call, which belongs to the lost hold, throws {@link
+ * <p>Each loss is reported to the thread once: by one of these two methods, or by a {@link
+ * LockLostException} from {@link #unlock} or from a method of {@link Lock} that acquires the lock.
+ * An inner {@code lock()} therefore never reacquires what an outer block believes it still holds.
+ * After that, the thread may acquire the lock again, in a new session. {@link #unlock} then applies
+ * to the new hold first, and each surplus call, which belongs to the lost hold, throws {@link
  * LockLostException}. Grants are independent of the thread: the loss of its hold neither affects
  * nor prevents them.
  *
@@ -56,82 +56,90 @@ import java.util.function.Supplier;
  * it may be incomplete. The lock stays held until the client is closed, and the client logs a
  * warning.
  *
- * <p>Waits are fair: first come, first served across the whole cluster. All methods are safe for
- * use by several threads. Methods that wait keep looking for the cluster while no node answers,
- * except where stated.
+ * <p>The lock is fair: first come, first served across the whole cluster. All methods are safe for
+ * use by several threads. Methods that wait keep trying to reach the cluster while no node
+ * responds, except where stated.
  *
- * <p>Methods that take the lock throw {@link IllegalStateException} if the client is closed before
- * or while they run; futures fail with it. All holds are lost then: {@link #unlock} and {@link
- * #fencingToken} throw {@link LockLostException}, {@link #isHeldByCurrentThread} is false.
+ * <p>Methods that acquire the lock throw {@link IllegalStateException} if the client is closed
+ * before or while they run; futures fail with it. Closing the client ends all holds: {@link
+ * #unlock} and {@link #fencingToken} throw {@link LockLostException}, and {@link
+ * #isHeldByCurrentThread} is false.
  */
 public interface DistributedLock extends Lock {
 
-    /** Returns the name of the lock; of a set of locks, all names with commas between them. */
+    /** Returns the name of the lock. For a lock set, returns all names separated by commas. */
     String name();
 
-    /** Returns the names of all locks of a set, in order, or else the only name. */
+    /**
+     * Returns the names of all locks in a lock set, in order, or the single name of any other lock.
+     */
     default List<String> names() {
         return List.of(name());
     }
 
     /**
-     * Waits for the lock and takes it for this thread. Not interruptible: an interrupt does not end
-     * the wait, and the interrupt flag is set on return.
+     * Acquires the lock for this thread, waiting as long as necessary. Not interruptible: an
+     * interrupt does not end the wait, and the interrupt flag is set on return.
      *
-     * @throws LockLostException if this thread has lost the lock and was not told yet
+     * @throws LockLostException if this thread has lost the lock and the loss has not been reported
+     *     yet
      * @throws SessionExpiredException if the session was lost while waiting
-     * @throws LockRefusedException if the cluster refused
+     * @throws LockRefusedException if the cluster refused the request
      */
     @Override
     void lock();
 
     /**
-     * Waits for the lock as {@link #lock} does, until interrupted. An interrupted call owns nothing
-     * and leaves no place in the queue; anything that reached the cluster is taken back in the
+     * Waits for the lock as {@link #lock} does, until interrupted. An interrupted call holds
+     * nothing and leaves the queue; any request that reached the cluster is undone in the
      * background.
      *
-     * @throws InterruptedException if the thread was interrupted before it had the lock
-     * @throws LockLostException if this thread has lost the lock and was not told yet
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
+     * @throws LockLostException if this thread has lost the lock and the loss has not been reported
+     *     yet
      * @throws SessionExpiredException if the session was lost while waiting
-     * @throws LockRefusedException if the cluster refused
+     * @throws LockRefusedException if the cluster refused the request
      */
     @Override
     void lockInterruptibly() throws InterruptedException;
 
     /**
-     * Takes the lock for this thread if nobody holds it or waits for it. Asks the cluster and waits
-     * for its answer. Not interruptible.
+     * Acquires the lock for this thread if nobody holds it or is waiting for it. Waits for the
+     * cluster's response. Not interruptible.
      *
-     * @return whether this thread has the lock
-     * @throws LockLostException if this thread has lost the lock and was not told yet
-     * @throws ClusterUnavailableException if no answer came within the client's request timeout
-     * @throws SessionExpiredException if the session was lost before the answer came
+     * @return whether this thread acquired the lock
+     * @throws LockLostException if this thread has lost the lock and the loss has not been reported
+     *     yet
+     * @throws ClusterUnavailableException if no response arrived within the client's request
+     *     timeout
+     * @throws SessionExpiredException if the session was lost before the response arrived
      * @throws LockRefusedException if the cluster refused for a reason other than the lock being
-     *     taken
+     *     held
      */
     @Override
     boolean tryLock();
 
     /**
-     * Waits for the lock as {@link #lockInterruptibly} does, but in the queue no longer than the
-     * given time by this process's monotonic clock. After that, the place in the queue, or the lock
-     * itself if it is granted too late, is given back in the background. A time of zero or less
-     * means one try without waiting in the queue, like {@link #tryLock()}.
+     * Waits for the lock as {@link #lockInterruptibly} does, but stays in the queue no longer than
+     * the given time, measured by the local monotonic clock. After that, the client leaves the
+     * queue in the background, and releases the lock if it is granted too late. A time of zero or
+     * less means a single attempt without waiting in the queue, like {@link #tryLock()}.
      *
      * <p>A free lock is acquired however short the time: while a leader is connected, the call
-     * waits for its first answer. This may take 50 ms longer than the given time or, where answers
-     * usually take longer, as long as they usually take, but at most a second. Without a leader,
-     * the call ends on time. If the time is too short for any answer, the call does not wait in the
-     * queue.
+     * waits for its first response. This may take 50 ms longer than the given time or, if responses
+     * usually take longer than that, the usual response time, but at most a second. Without a
+     * leader, the call returns on time. If the time is too short for any response, the call does
+     * not wait in the queue.
      *
-     * @return whether this thread has the lock; also false if the cluster was not reached in that
-     *     time
-     * @throws InterruptedException if the thread was interrupted before it had the lock
-     * @throws LockLostException if this thread has lost the lock and was not told yet
-     * @throws ClusterUnavailableException if the time is not positive and no answer came within the
-     *     client's request timeout
+     * @return whether this thread acquired the lock; also false if the cluster could not be reached
+     *     in that time
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
+     * @throws LockLostException if this thread has lost the lock and the loss has not been reported
+     *     yet
+     * @throws ClusterUnavailableException if the time is not positive and no response arrived
+     *     within the client's request timeout
      * @throws SessionExpiredException if the session was lost while waiting
-     * @throws LockRefusedException if the cluster refused
+     * @throws LockRefusedException if the cluster refused the request
      */
     @Override
     boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
@@ -140,8 +148,8 @@ public interface DistributedLock extends Lock {
      * Waits for the lock as {@link #tryLock(long, TimeUnit)} does.
      *
      * @param longest how long to wait
-     * @return whether this thread has the lock
-     * @throws InterruptedException if the thread was interrupted before it had the lock
+     * @return whether this thread acquired the lock
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
      */
     default boolean tryLock(Duration longest) throws InterruptedException {
         Objects.requireNonNull(longest, "longest");
@@ -149,14 +157,14 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Waits for the lock and takes it for this thread as {@link #lock()} does. The options have no
-     * effect if this thread holds the lock already.
+     * Acquires the lock for this thread as {@link #lock()} does. The options have no effect if this
+     * thread already holds the lock.
      *
-     * <p>Not named {@code lock}: an overload would make {@code executor.submit(lock::lock)}
-     * ambiguous.
+     * <p>This method is not named {@code lock} because an overload would make {@code
+     * executor.submit(lock::lock)} ambiguous.
      *
-     * @param options the longest hold, metadata and more
-     * @throws LockLostException also if {@link AcquireOptions#maxHold} was over before the grant
+     * @param options the options for this acquire
+     * @throws LockLostException also if {@link AcquireOptions#maxHold} elapsed before the grant
      *     arrived
      */
     default void lockWith(AcquireOptions options) {
@@ -164,24 +172,24 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Waits for the lock and takes it for this thread as {@link #tryLock(long, TimeUnit)} does. The
-     * options have no effect if this thread holds the lock already.
+     * Acquires the lock for this thread as {@link #tryLock(long, TimeUnit)} does. The options have
+     * no effect if this thread already holds the lock.
      *
      * @param longest how long to wait
-     * @param options the longest hold, metadata and more
-     * @return whether this thread has the lock
-     * @throws InterruptedException if the thread was interrupted before it had the lock
+     * @param options the options for this acquire
+     * @return whether this thread acquired the lock
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
      */
     default boolean tryLock(Duration longest, AcquireOptions options) throws InterruptedException {
         throw new UnsupportedOperationException("tryLock with options");
     }
 
     /**
-     * Runs a task while this thread holds the lock: {@link #lock()}, the task, {@link #unlock}. The
-     * task may use the methods of this lock, such as {@link #fencingToken}.
+     * Runs a task while this thread holds the lock: calls {@link #lock()}, then the task, then
+     * {@link #unlock}. The task may use the methods of this lock, such as {@link #fencingToken}.
      *
-     * <p>What the task throws is thrown as it is. If the unlock fails too, its exception is among
-     * the suppressed ones.
+     * <p>An exception from the task is rethrown unchanged. If the unlock fails too, its exception
+     * is added as a suppressed exception.
      *
      * @param body the task
      * @throws LockLostException if the lock was lost before the task had ended
@@ -218,10 +226,11 @@ public interface DistributedLock extends Lock {
      *
      * @param longest how long to wait, as for {@link #tryLock(Duration)}
      * @param body the task
-     * @throws TimeoutException if the lock was still taken after that time; the task has not run
-     * @throws ClusterUnavailableException if the cluster did not answer in that time; the task has
+     * @throws TimeoutException if the lock was still held by another owner after that time; the
+     *     task has not run
+     * @throws ClusterUnavailableException if the cluster did not respond in that time; the task has
      *     not run
-     * @throws InterruptedException if the thread was interrupted before it had the lock
+     * @throws InterruptedException if the thread was interrupted before it acquired the lock
      * @throws LockLostException if the lock was lost before the task had ended
      */
     @SuppressWarnings("try") // the resource is there to be closed
@@ -239,7 +248,8 @@ public interface DistributedLock extends Lock {
      *
      * @param longest how long to wait for the lock
      * @param body the task
-     * @throws TimeoutException if the lock was still taken after that time; the task has not run
+     * @throws TimeoutException if the lock was still held by another owner after that time; the
+     *     task has not run
      * @throws Exception if the task throws it
      */
     @SuppressWarnings("try") // the resource is there to be closed
@@ -261,13 +271,13 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Runs an asynchronous task under the lock: {@link #acquireAsync()}, the task, and a release
-     * when the stage that the task returns has completed. A grant holds the lock, not a thread, so
-     * the task may continue on any thread.
+     * Runs an asynchronous task under the lock: calls {@link #acquireAsync()}, then the task, and
+     * releases the lock when the stage returned by the task has completed. A grant holds the lock,
+     * not a thread, so the task may continue on any thread.
      *
      * <p>If the task fails, the future fails with the same exception. If the lock was lost before
-     * the task had completed, the future fails with {@link LockLostException}, or has it among the
-     * suppressed exceptions of the task's own.
+     * the task had completed, the future fails with {@link LockLostException}, or that exception is
+     * added as a suppressed exception to the task's own.
      *
      * <p>Cancelling the future, or completing it in any other way, ends the wait for the lock, and
      * the task never runs. A task that is running is not cancelled: it holds the lock until its
@@ -297,15 +307,15 @@ public interface DistributedLock extends Lock {
 
     /**
      * Releases one of this thread's holds. The last one frees the lock: the call waits until the
-     * cluster confirms it or the session's lease is over, whichever is first. Not interruptible;
+     * cluster confirms it or the session's lease expires, whichever comes first. Not interruptible;
      * the interrupt flag stays set. With {@link AcquireOptions#asyncRelease} it does not wait, and
-     * throws only for a loss that the client knows of already.
+     * throws only for a loss that the client already knows of.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if this thread held the lock and lost it, or if the lease ended
-     *     before the cluster answered
-     * @throws OutcomeUnknownException if the client is closed meanwhile and the cluster is not
-     *     reached
+     *     before the cluster responded
+     * @throws OutcomeUnknownException if the client is closed during the call and the cluster
+     *     cannot be reached
      */
     @Override
     void unlock();
@@ -319,10 +329,10 @@ public interface DistributedLock extends Lock {
     FencingToken fencingToken();
 
     /**
-     * Sets another end for this thread's hold, as {@link LockGrant#extend} does. It applies to all
-     * {@link #unlock} calls that are due.
+     * Changes when this thread's hold expires, as {@link LockGrant#extend} does. The new deadline
+     * applies to the whole hold, however often it was reentered.
      *
-     * @param time from now
+     * @param time counted from now
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if this thread held the lock and lost it
@@ -334,7 +344,7 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Returns how long this thread's hold lasts for certain if no node answers from now on, as
+     * Returns how long this thread's hold is guaranteed to last if no node responds from now on, as
      * {@link LockGrant#remaining} does; zero if this thread does not hold the lock.
      */
     default Duration remaining() {
@@ -342,28 +352,29 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Returns whether this thread holds the lock, by the clock of this process. If the thread has
-     * lost the lock, the answer false tells it so.
+     * Returns whether this thread holds the lock, according to the local clock. If the thread has
+     * lost the lock, returning false counts as reporting the loss.
      */
     boolean isHeldByCurrentThread();
 
     /**
-     * Returns how many {@link #unlock} calls free the lock, or 0 if this thread does not hold it.
-     * If the thread has lost the lock, the answer 0 tells it so.
+     * Returns how many {@link #unlock} calls are needed to release the lock, or 0 if this thread
+     * does not hold it. If the thread has lost the lock, returning 0 counts as reporting the loss.
      */
     int holdCount();
 
     /**
-     * Waits for the lock until interrupted. An interrupted call owns nothing.
+     * Acquires the lock, waiting until it is granted or the thread is interrupted. An interrupted
+     * call holds nothing.
      *
      * <p>Unlike the methods of {@link Lock}, this does not throw {@link InterruptedException} but
      * {@link java.util.concurrent.CancellationException}, with the interrupt flag set.
      *
      * @return the grant, which the caller must release
      * @throws java.util.concurrent.CancellationException if the thread was interrupted before it
-     *     had the lock
+     *     acquired the lock
      * @throws SessionExpiredException if the session was lost while waiting
-     * @throws LockRefusedException if the cluster refused
+     * @throws LockRefusedException if the cluster refused the request
      */
     default LockGrant acquire() {
         return acquire(AcquireOptions.defaults());
@@ -372,25 +383,26 @@ public interface DistributedLock extends Lock {
     /**
      * Waits for the lock as {@link #acquire()} does.
      *
-     * @param options the longest hold, metadata and more
-     * @throws LockLostException if {@link AcquireOptions#maxHold} was over before the grant arrived
+     * @param options the options for this acquire
+     * @throws LockLostException if {@link AcquireOptions#maxHold} elapsed before the grant arrived
      */
     LockGrant acquire(AcquireOptions options);
 
     /**
-     * Waits for the lock as {@link #acquire()} does, but in the queue no longer than the given
-     * time. After that, the place in the queue, or the lock if it is granted too late, is given
-     * back in the background. A time of zero or less means one try without waiting in the queue. A
-     * free lock is acquired however short the time, as with {@link #tryLock(long, TimeUnit)}.
+     * Waits for the lock as {@link #acquire()} does, but stays in the queue no longer than the
+     * given time. After that, the client leaves the queue in the background, and releases the lock
+     * if it is granted too late. A time of zero or less means a single attempt without waiting in
+     * the queue. A free lock is acquired however short the time, as with {@link #tryLock(long,
+     * TimeUnit)}.
      *
-     * @param longest how long to wait, by this process's monotonic clock
+     * @param longest how long to wait, by the local monotonic clock
      * @return the grant, or empty if the lock or the cluster was not available in that time
-     * @throws ClusterUnavailableException if the time is not positive and no answer came within the
-     *     client's request timeout
+     * @throws ClusterUnavailableException if the time is not positive and no response arrived
+     *     within the client's request timeout
      * @throws java.util.concurrent.CancellationException if the thread was interrupted before it
-     *     had the lock
+     *     acquired the lock
      * @throws SessionExpiredException if the session was lost while waiting
-     * @throws LockRefusedException if the cluster refused
+     * @throws LockRefusedException if the cluster refused the request
      */
     default Optional<LockGrant> tryAcquire(Duration longest) {
         return tryAcquire(longest, AcquireOptions.defaults());
@@ -400,24 +412,26 @@ public interface DistributedLock extends Lock {
      * Waits for the lock as {@link #tryAcquire(Duration)} does.
      *
      * @param longest how long to wait
-     * @param options the longest hold, metadata and more
-     * @return the grant, or empty also if {@link AcquireOptions#maxHold} was over before it arrived
+     * @param options the options for this acquire
+     * @return the grant, or empty, which it also is if {@link AcquireOptions#maxHold} elapsed
+     *     before it arrived
      */
     Optional<LockGrant> tryAcquire(Duration longest, AcquireOptions options);
 
     /**
-     * Starts to wait for the lock. Cancelling the future, or completing it in any other way, gives
-     * back the place in the queue or the lock. While the wait goes on, so does ending a stage made
-     * from it, as in {@code acquireAsync().thenCompose(work).orTimeout(...)}: the function that was
-     * to use the grant would not run. A {@link CompletableFuture#copy copy} can be ended without
-     * this effect. Dependents run on the client's callback executor or, once the future is
+     * Acquires the lock asynchronously. Cancelling the future, or completing it in any other way,
+     * leaves the queue or releases the lock. While the acquire is waiting, the same happens when a
+     * stage derived from the future is cancelled or completed, as in {@code
+     * acquireAsync().thenCompose(work).orTimeout(...)}, because the function that was to use the
+     * grant would not run. A {@link CompletableFuture#copy copy} can be cancelled or completed
+     * without this effect. Dependents run on the client's callback executor or, once the future is
      * complete, on the thread that adds them.
      *
-     * <p>Once the lock is granted, only the code that receives the grant can give it back. If a
-     * stage is ended after the grant but before its function has begun, the function never runs and
-     * the lock stays held. Where a function may have to wait for a thread, as in {@code
-     * thenComposeAsync(work, busyPool)}, limit the wait for the lock by {@link
-     * #tryAcquireAsync(Duration)}, and the work within the function.
+     * <p>Once the lock is granted, only the code that receives the grant can release it. If a stage
+     * is cancelled or completed after the grant but before its function has begun, the function
+     * never runs and the lock stays held. Where a function may have to wait for a thread, as in
+     * {@code thenComposeAsync(work, busyPool)}, limit the wait for the lock with {@link
+     * #tryAcquireAsync(Duration)}, and limit the work inside the function.
      *
      * @return completes with the grant; fails as {@link #acquire()} does
      */
@@ -426,18 +440,19 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Starts to wait for the lock as {@link #acquireAsync()} does.
+     * Acquires the lock asynchronously as {@link #acquireAsync()} does.
      *
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      */
     CompletableFuture<LockGrant> acquireAsync(AcquireOptions options);
 
     /**
-     * Starts to wait for the lock as {@link #acquireAsync()} does, but in the queue no longer than
-     * the given time. A free lock is acquired however short the time, as with {@link #tryLock(long,
-     * TimeUnit)}.
+     * Acquires the lock asynchronously as {@link #acquireAsync()} does, but stays in the queue no
+     * longer than the given time. A free lock is acquired however short the time, as with {@link
+     * #tryLock(long, TimeUnit)}.
      *
-     * @param longest how long to wait; zero or less means one try without waiting in the queue
+     * @param longest how long to wait; zero or less means a single attempt without waiting in the
+     *     queue
      * @return completes with the grant, or empty if the lock or the cluster was not available in
      *     that time; fails as {@link #tryAcquire(Duration)} does
      */
@@ -446,10 +461,10 @@ public interface DistributedLock extends Lock {
     }
 
     /**
-     * Starts to wait for the lock as {@link #tryAcquireAsync(Duration)} does.
+     * Acquires the lock asynchronously as {@link #tryAcquireAsync(Duration)} does.
      *
      * @param longest how long to wait
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      */
     CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
             Duration longest, AcquireOptions options);

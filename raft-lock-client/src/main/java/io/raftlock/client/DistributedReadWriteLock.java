@@ -3,8 +3,8 @@ package io.raftlock.client;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A lock that many readers or one writer in the whole cluster hold at a time. Both locks can be
- * held by threads and by grants, as {@link DistributedLock} describes.
+ * A lock that is held by either many readers or one writer at a time, across the whole cluster.
+ * Both locks can be held by threads and by grants, as {@link DistributedLock} describes.
  *
  * <pre>{@code
  * DistributedReadWriteLock prices = client.readWriteLock("prices");
@@ -15,19 +15,20 @@ import java.util.concurrent.locks.ReadWriteLock;
  * <ul>
  *   <li>Fair: readers that come after a waiting writer wait too, and readers that are next in the
  *       queue get the lock together. Their tokens may be equal.
- *   <li>Reentrant: a thread that reads may take the read lock again even while a writer waits.
- *   <li>Downgrade: a thread that holds the write lock may take the read lock and then release the
- *       write lock, with no other writer in between.
- *   <li>Upgrade: a thread that holds the read lock may ask for the write lock, best with a time
- *       limit. It gets it ahead of the queue once it is the only reader. Two readers would wait for
- *       each other, so the second one is refused with {@link RefusalCode#UPGRADE_NOT_ALLOWED}. If
- *       the read hold ends meanwhile, the call throws {@link LockLostException}, with or without a
- *       time limit: others may have written since.
+ *   <li>Reentrant: a thread that holds the read lock may acquire it again even while a writer is
+ *       waiting.
+ *   <li>Downgrade: a thread that holds the write lock may acquire the read lock and then release
+ *       the write lock, with no other writer in between.
+ *   <li>Upgrade: a thread that holds the read lock may ask for the write lock, preferably with a
+ *       timeout. It gets it ahead of the queue once it is the only reader. Two readers would wait
+ *       for each other, so the second one is refused with {@link RefusalCode#UPGRADE_NOT_ALLOWED}.
+ *       If the read hold ends meanwhile, the call throws {@link LockLostException}, with or without
+ *       a timeout: others may have written since.
  * </ul>
  *
- * <p>Each grant is an owner of its own, and can be neither reentered, downgraded nor upgraded,
- * unless it has a named {@linkplain AcquireOptions#owner(String) owner}. Such an owner can
- * downgrade and upgrade as a thread does.
+ * <p>Each grant is a separate owner, and can be neither reentered, downgraded nor upgraded, unless
+ * it has a named {@linkplain AcquireOptions#owner(String) owner}. Such an owner can downgrade and
+ * upgrade as a thread does.
  */
 public interface DistributedReadWriteLock extends ReadWriteLock {
 

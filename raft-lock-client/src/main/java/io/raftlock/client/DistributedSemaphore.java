@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number of permits that all clients of the cluster share. They are held by grants, each with one
- * or more of them, until it is released or lost: threads own no permits, and a caller that waits
- * for more while it has some may wait forever.
+ * A number of permits that all clients of the cluster share. Permits are held by grants, not by
+ * threads: each grant holds one or more until it is released or lost. A caller that waits for more
+ * permits while it holds some may wait forever.
  *
  * <pre>{@code
  * DistributedSemaphore printers = client.semaphore("printers", 3);
@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>Waits are fair: a caller that waits for many permits is not overtaken by others that need
- * fewer. Several grants may have equal tokens. All methods are safe for use by several threads, and
- * behave as those of {@link DistributedLock} with the same names.
+ * <p>The semaphore is fair: a caller that waits for many permits is not overtaken by others that
+ * need fewer. Several grants may have equal tokens. All methods are safe for use by several
+ * threads, and behave as those of {@link DistributedLock} with the same names.
  */
 public interface DistributedSemaphore {
 
@@ -26,7 +26,7 @@ public interface DistributedSemaphore {
     String name();
 
     /**
-     * Returns the number of permits that was declared for this object, whatever a resize has set.
+     * Returns the number of permits that was declared for this object, regardless of any resize.
      */
     int permits();
 
@@ -42,9 +42,9 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Asks the cluster how many of the permits in force nobody holds. For monitoring: the number
-     * may have changed by the time it is returned, and waiters come first. Holders beyond those
-     * that {@link RaftLockClient#details} lists count as one permit each. Fails as {@link
+     * Asks the cluster how many permits are currently free. Use this only for monitoring: the
+     * number may have changed by the time it is returned, and waiters come first. Holders beyond
+     * those that {@link RaftLockClient#details} lists count as one permit each. Fails as {@link
      * #permitsInForce} does.
      */
     default int availablePermits() {
@@ -53,25 +53,26 @@ public interface DistributedSemaphore {
 
     /**
      * Sets the number of permits for all clients, at once and until {@link #resetPermits}. From
-     * then on it counts whatever number clients give, also after the semaphore was unused for a
-     * while. Holds beyond a lower number stay until they are released, and calls that wait for more
-     * than the new number fail with {@link IllegalArgumentException}. Not interruptible; the
-     * interrupt flag stays set.
+     * then on, this number overrides the one that clients declare, even after the semaphore has
+     * been unused for a while. If the number is lowered, existing holds remain until they are
+     * released, and calls that wait for more than the new number fail with {@link
+     * IllegalArgumentException}. Not interruptible; the interrupt flag stays set.
      *
      * @param newPermits from 1 to 1,000,000
      * @throws IllegalArgumentException if the number is out of bounds
-     * @throws ClusterUnavailableException if the cluster was not reached: nothing has changed
-     * @throws OutcomeUnknownException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if the cluster could not be reached: nothing has changed
+     * @throws OutcomeUnknownException if there is no response within the request timeout
      * @throws LockRefusedException if the name is in use as another kind of lock
      */
     void resize(int newPermits);
 
     /**
-     * Sets the number of permits as {@link #resize(int)} does, and when the cluster resets it. A
-     * later resize with a lifetime replaces that end; one without leaves it as it is.
+     * Sets the number of permits as {@link #resize(int)} does, and sets when the cluster resets it.
+     * A later resize with a lifetime replaces that deadline; one without a lifetime leaves it
+     * unchanged.
      *
      * @param newPermits from 1 to 1,000,000
-     * @param lifetime from now; more than zero and at most ten years
+     * @param lifetime counted from now; positive and at most ten years
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
     default void resize(int newPermits, Duration lifetime) {
@@ -80,7 +81,7 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Undoes all resizes: the number that clients declare counts again, and the cluster stores
+     * Undoes all resizes: the number that clients declare applies again, and the cluster stores
      * nothing for the semaphore while it is unused. Fails as {@link #resize(int)} does.
      *
      * @return false if the semaphore was not resized
@@ -96,7 +97,7 @@ public interface DistributedSemaphore {
         return acquire(1);
     }
 
-    /** Waits for that many permits, as {@link #acquire(int, AcquireOptions)} does. */
+    /** Waits for the given number of permits, as {@link #acquire(int, AcquireOptions)} does. */
     default LockGrant acquire(int permits) {
         return acquire(permits, AcquireOptions.defaults());
     }
@@ -105,7 +106,7 @@ public interface DistributedSemaphore {
      * Waits for permits as {@link DistributedLock#acquire(AcquireOptions)} does for a lock.
      *
      * @param permits at least one, and at most the number in force, which a resize may have changed
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      * @return the grant, whose release returns the permits
      * @throws IllegalArgumentException if the semaphore has fewer permits, or is resized to fewer
      *     during the wait. The cluster decides this, so asynchronous calls report it through their
@@ -120,7 +121,10 @@ public interface DistributedSemaphore {
         return tryAcquire(1, longest);
     }
 
-    /** Waits for that many permits, as {@link #tryAcquire(int, Duration, AcquireOptions)} does. */
+    /**
+     * Waits for the given number of permits, as {@link #tryAcquire(int, Duration, AcquireOptions)}
+     * does.
+     */
     default Optional<LockGrant> tryAcquire(int permits, Duration longest) {
         return tryAcquire(permits, longest, AcquireOptions.defaults());
     }
@@ -131,32 +135,32 @@ public interface DistributedSemaphore {
      *
      * @param permits as for {@link #acquire(int, AcquireOptions)}
      * @param longest how long to wait
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      * @return the grant, or empty if there were not enough permits in that time
      */
     Optional<LockGrant> tryAcquire(int permits, Duration longest, AcquireOptions options);
 
-    /** Starts to wait for one permit, as {@link #acquireAsync(int, AcquireOptions)} does. */
+    /** Acquires one permit asynchronously, as {@link #acquireAsync(int, AcquireOptions)} does. */
     default CompletableFuture<LockGrant> acquireAsync() {
         return acquireAsync(1, AcquireOptions.defaults());
     }
 
     /**
-     * Starts to wait for permits as {@link DistributedLock#acquireAsync(AcquireOptions)} does for a
-     * lock.
+     * Acquires permits asynchronously as {@link DistributedLock#acquireAsync(AcquireOptions)} does
+     * for a lock.
      *
      * @param permits as for {@link #acquire(int, AcquireOptions)}
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      */
     CompletableFuture<LockGrant> acquireAsync(int permits, AcquireOptions options);
 
     /**
-     * Starts to wait for permits as {@link DistributedLock#tryAcquireAsync(Duration,
+     * Acquires permits asynchronously as {@link DistributedLock#tryAcquireAsync(Duration,
      * AcquireOptions)} does for a lock.
      *
      * @param permits as for {@link #acquire(int, AcquireOptions)}
      * @param longest how long to wait
-     * @param options the longest hold, metadata and more
+     * @param options the options for this acquire
      */
     CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
             int permits, Duration longest, AcquireOptions options);

@@ -1,15 +1,15 @@
 package io.raftlock.client;
 
 /**
- * A number that comes with each grant of a lock. Of two grants of one lock, the later one has the
- * greater token, whatever failed or was restarted in between; readers that get a lock together, and
- * holders of one semaphore, may have equal ones. Storage that remembers the greatest token it has
- * seen, and refuses smaller ones, is protected from a holder that has lost the lock and does not
- * know it yet. A new cluster counts from the beginning, and a restored one goes on above all tokens
- * from before.
+ * A number that comes with each grant of a lock. A later grant of a lock has a greater token than
+ * an earlier one, regardless of failures and restarts in between. Readers that acquire a lock
+ * together, and holders of one semaphore, may have equal tokens. Storage that remembers the
+ * greatest token it has seen, and rejects smaller ones, is protected from a holder that has lost
+ * the lock and does not know it yet. A new cluster starts with low tokens, and a restored cluster
+ * continues above all earlier tokens.
  *
  * <p>The storage must see the token before the holder's first read, and with each write. If it
- * checks writes alone, an earlier holder can still write between this holder's read and its write,
+ * checks only writes, an earlier holder can still write between this holder's read and its write,
  * and that update is lost. See {@link io.raftlock.client.guard.ColumnGuard} and {@link
  * io.raftlock.client.guard.TableGuard}.
  *
@@ -29,8 +29,8 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
     }
 
     /**
-     * Returns the position in the cluster's log of the entry that granted the lock. Without meaning
-     * if the cluster was ever restored from a backup, or recovered.
+     * Returns the position in the cluster's log of the entry that granted the lock. The value is
+     * meaningless if the cluster was ever restored from a backup or recovered.
      */
     public long logIndex() {
         return value >>> POSITION_BITS;

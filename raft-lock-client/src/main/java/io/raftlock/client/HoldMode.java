@@ -2,7 +2,7 @@ package io.raftlock.client;
 
 /** Whether a hold leaves room for others. See {@link LockDetails#modeOf}. */
 public enum HoldMode {
-    /** It takes all permits: an ordinary lock, a write lock, or a whole semaphore. */
+    /** The hold takes all permits: an ordinary lock, a write lock, or a whole semaphore. */
     EXCLUSIVE,
 
     /** Others can hold the lock too: a read lock, or some of the permits of a semaphore. */

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
  * });
  * }</pre>
  *
- * <p>If a leader is cut off, its leadership is revoked by the clock of its own process before
- * another candidate can be elected. A process that was paused notices this late; storage that
- * checks the {@link FencingToken} of reads and writes is safe from that too.
+ * <p>If a leader is cut off, its leadership is revoked by its own local clock before another
+ * candidate can be elected. A process that was paused notices this late; storage that checks the
+ * {@link FencingToken} of reads and writes is protected in that case too.
  */
 public interface LeaderElection {
 
@@ -36,8 +36,8 @@ public interface LeaderElection {
     }
 
     /**
-     * Starts a candidate, on a thread of its own, and returns at once. A program can have several
-     * candidates.
+     * Starts a candidate, on a dedicated thread, and returns at once. An application can have
+     * several candidates.
      *
      * @param listener receives the elections and revocations of this candidate
      * @param options for example {@link AcquireOptions#metadata} with the address of the candidate,
@@ -60,7 +60,7 @@ public interface LeaderElection {
      *   <li>If the leadership is lost or the candidate resigns, the task is interrupted.
      *   <li>When the task returns or throws, the candidate steps down. It campaigns again after a
      *       pause of up to a second. That limit doubles, up to 30 seconds, each time the task ends
-     *       by itself in less than 30 seconds.
+     *       on its own in less than 30 seconds.
      * </ul>
      *
      * @param task runs on the candidate's own thread
@@ -75,7 +75,7 @@ public interface LeaderElection {
      * Asks the cluster for the leader, as {@link RaftLockClient#describe} does.
      *
      * @return empty if there is none
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
     Optional<LockInfo> leader();
@@ -85,13 +85,13 @@ public interface LeaderElection {
      *
      * @return the leader first, then the others in the order in which they will lead; at least the
      *     first twenty or so
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
     List<LockUser> participants();
 
     /**
-     * Asks the cluster for the leader every second. The observer is called with the first answer
+     * Polls the cluster for the leader every second. The observer is called with the first result
      * and after each change; it may miss a leadership of less than a second.
      *
      * @param observer receives the leader, or empty if there is none; called on the client's
@@ -102,7 +102,7 @@ public interface LeaderElection {
 
     /** An observer's subscription. It ends when it or its client is closed. */
     interface Observation extends AutoCloseable {
-        /** Ends the subscription. A call of the observer that has begun is not interrupted. */
+        /** Ends the subscription. A call of the observer that is in progress is not interrupted. */
         @Override
         void close();
     }

@@ -1,25 +1,27 @@
 package io.raftlock.client;
 
 /**
- * Receives the elections and revocations of one candidate, strictly in turn: each election is
+ * Receives the elections and revocations of one candidate, in strict alternation: each election is
  * followed by exactly one revocation. Both methods run on the candidate's own thread. An exception
  * that they throw is logged and has no other effect.
  */
 public interface LeaderListener {
 
     /**
-     * The candidate has become the leader. It stays the leader when this method returns or throws;
-     * {@link LeaderElection#lead} steps down instead. If the leadership ends while this method
-     * runs, its thread is interrupted, and {@link #onRevoked} is called once it has returned.
+     * Called when the candidate has become the leader. It stays the leader when this method returns
+     * or throws; use {@link LeaderElection#lead} to step down at that point instead. If the
+     * leadership ends while this method runs, its thread is interrupted, and {@link #onRevoked} is
+     * called once it has returned.
      *
      * @param token higher than that of every earlier leader; pass it with each read and write
      */
     void onElected(FencingToken token);
 
     /**
-     * The candidate is no longer the leader, because it resigned or lost its session. All work as
-     * leader should have stopped when this method returns. After a resignation, the next candidate
-     * is elected only then. After a loss, it may be elected before this method has returned.
+     * Called when the candidate is no longer the leader, for example because it resigned or lost
+     * its session. All work as leader should have stopped when this method returns. After a
+     * resignation, the next candidate is elected only then. After a loss, it may be elected before
+     * this method has returned.
      */
     void onRevoked();
 }

@@ -3,14 +3,14 @@ package io.raftlock.client;
 import java.util.List;
 
 /**
- * Who held a lock and who waited for it at the moment the cluster was asked.
+ * The holders and waiters of a lock at the time of the query.
  *
- * @param name of the lock
- * @param permits how many the lock has; 1 for an ordinary lock
- * @param holders the one that has had the lock for longest first; at least the first twenty or so
- * @param holderCount how many there were
- * @param waiters in the order of the queue; at least the first twenty or so
- * @param waiterCount how many there were
+ * @param name the name of the lock
+ * @param permits the number of permits that the lock has; 1 for an ordinary lock
+ * @param holders the holders, oldest first; includes at least the first twenty or so
+ * @param holderCount the total number of holders
+ * @param waiters the waiters, in queue order; includes at least the first twenty or so
+ * @param waiterCount the total number of waiters
  */
 public record LockDetails(
         String name,
@@ -27,8 +27,8 @@ public record LockDetails(
     }
 
     /**
-     * Returns how a holder has the lock, or a waiter wants it. Of a read-write lock, readers are
-     * {@link HoldMode#SHARED} and writers {@link HoldMode#EXCLUSIVE}.
+     * Returns the mode in which a holder holds the lock, or a waiter has requested it. For a
+     * read-write lock, readers are {@link HoldMode#SHARED} and writers {@link HoldMode#EXCLUSIVE}.
      *
      * @param user one of {@link #holders} or {@link #waiters}
      */

@@ -21,10 +21,12 @@ import java.util.concurrent.CompletionStage;
  */
 public interface LockGrant extends AutoCloseable {
 
-    /** Returns the name of the lock; of a set of locks, all names with commas between them. */
+    /** Returns the name of the lock. For a lock set, returns all names separated by commas. */
     String lockName();
 
-    /** Returns the names of all locks of a set, in order, or else the only name. */
+    /**
+     * Returns the names of all locks in a lock set, in order, or the single name of any other lock.
+     */
     default List<String> lockNames() {
         return List.of(lockName());
     }
@@ -36,29 +38,29 @@ public interface LockGrant extends AutoCloseable {
     FencingToken token();
 
     /**
-     * Returns whether the lock is still held, by the clock of this process and without sending a
-     * message. False once the hold is lost or its release has been requested, and from then on for
-     * good.
+     * Returns whether the lock is still held, according to the local clock and without contacting
+     * the cluster. Once the hold is lost or its release has been requested, the result is
+     * permanently false.
      */
     boolean isHeld();
 
     /**
-     * Returns how long the hold lasts for certain if no node answers from now on, or zero if it has
-     * ended. Each confirmation of the session extends the time, but never beyond the end of {@link
-     * AcquireOptions#maxHold}.
+     * Returns how long the hold is guaranteed to last if no node responds from now on, or zero if
+     * it has ended. Each confirmation of the session extends the time, but never beyond the end of
+     * {@link AcquireOptions#maxHold}.
      */
     Duration remaining();
 
     /**
-     * Sets another end for the hold: the given time from now, whatever its end was before. A hold
-     * without {@link AcquireOptions#maxHold} has an end from then on. Waits until the cluster
-     * confirms it or the session's lease is over, whichever is first. Until then, the hold ends at
-     * the earlier of both ends. Not interruptible; the interrupt flag stays set.
+     * Sets the hold to expire after the given time from now, replacing any earlier deadline. A hold
+     * without {@link AcquireOptions#maxHold} gets a deadline this way. Waits until the cluster
+     * confirms it or the session's lease expires, whichever comes first. Until then, the hold
+     * expires at the earlier of the two deadlines. Not interruptible; the interrupt flag stays set.
      *
      * @param time counted from when the cluster handles the request; rounded up to whole
      *     milliseconds; at most ten years
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
-     * @throws LockLostException if the hold was lost before the cluster confirmed the new end
+     * @throws LockLostException if the hold was lost before the cluster confirmed the new deadline
      * @throws IllegalMonitorStateException if the grant was released
      * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node of the cluster
      *     is too old; the hold is unchanged
@@ -76,51 +78,51 @@ public interface LockGrant extends AutoCloseable {
     CompletionStage<LossReason> lost();
 
     /**
-     * Returns a stage that completes when an operator frees the lock and leaves this holder time to
-     * finish. From then on {@link #remaining} is at most that time, after which the hold is lost
-     * with {@link LossReason#FORCED}. Its value is the operator's reason, or empty if none has
-     * arrived. Dependents run on the client's callback executor.
+     * Returns a stage that completes when an operator releases the lock by force and gives this
+     * holder time to finish. From then on {@link #remaining} is at most that time, after which the
+     * hold is lost with {@link LossReason#FORCED}. Its value is the operator's reason, or empty if
+     * none has arrived. Dependents run on the client's callback executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();
     }
 
     /**
-     * Ends this grant, but leaves the lock taken: another program, or this one after a restart, can
-     * take it up with {@link RaftLockClient#takeUp}. Not interruptible; the interrupt flag stays
-     * set.
+     * Ends this grant, but leaves the lock reserved: another application, or this one after a
+     * restart, can take it up with {@link RaftLockClient#takeUp}. Not interruptible; the interrupt
+     * flag stays set.
      *
-     * @param longest after which the lock becomes free if nobody takes it up; rounded up to whole
-     *     milliseconds; at most ten years
-     * @return what is needed to take the lock up
-     * @throws LockLostException if the hold was lost before, or may have been: whether the lock
-     *     stays taken is not known then
+     * @param longest the time after which the lock becomes free if nobody takes it up; rounded up
+     *     to whole milliseconds; at most ten years
+     * @return the handle needed to take the lock up
+     * @throws LockLostException if the hold was already lost, or may have been; in that case it is
+     *     unknown whether the lock stays reserved
      * @throws IllegalArgumentException if the time is out of bounds, or the lock is a set of locks
      *     or can have several holders
-     * @throws IllegalMonitorStateException if the grant was released before
+     * @throws IllegalMonitorStateException if the grant was already released
      */
     default DetachedHold detach(Duration longest) {
         throw new UnsupportedOperationException("detach");
     }
 
     /**
-     * Releases the lock, and waits until the cluster confirms it or the session's lease is over,
-     * whichever is first. Not interruptible; the interrupt flag stays set. A second call returns at
-     * once and does nothing. A lock that stays with the client ({@link AcquireOptions#cacheFor})
-     * needs no confirmation. With {@link AcquireOptions#asyncRelease} the call does not wait, and
-     * throws only for a loss that the client knows of already; {@link #releaseAsync} in its place
-     * tells the outcome.
+     * Releases the lock, and waits until the cluster confirms it or the session's lease expires,
+     * whichever comes first. Not interruptible; the interrupt flag stays set. A second call returns
+     * at once and does nothing. A cached lock ({@link AcquireOptions#cacheFor}) needs no
+     * confirmation. With {@link AcquireOptions#asyncRelease} the call does not wait, and throws
+     * only for a loss that the client already knows of; use {@link #releaseAsync} instead to learn
+     * the outcome.
      *
      * @throws LockLostException if the hold was lost before the release took effect
-     * @throws OutcomeUnknownException if the client is closed meanwhile and the cluster is not
-     *     reached
+     * @throws OutcomeUnknownException if the client is closed during the call and the cluster
+     *     cannot be reached
      */
     void release();
 
     /**
      * Releases the lock. Cancelling the future does not undo the release. A second call releases
-     * nothing and returns a future of the first release, or a completed one if that was by {@link
-     * #release}.
+     * nothing and returns a future of the first release, or a completed one if the first release
+     * was through {@link #release}.
      *
      * @return completes when the cluster confirms that the lock is free; fails as {@link #release}
      *     does
@@ -129,7 +131,7 @@ public interface LockGrant extends AutoCloseable {
 
     /**
      * Releases the lock as {@link #release} does, but logs a warning instead of throwing if it was
-     * lost before. Where that matters, check {@link #isHeld} or {@link #lost}, or call {@link
+     * already lost. Where that matters, check {@link #isHeld} or {@link #lost}, or call {@link
      * #release} first.
      */
     @Override

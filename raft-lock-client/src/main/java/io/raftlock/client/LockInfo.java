@@ -3,17 +3,18 @@ package io.raftlock.client;
 import io.raftlock.protocol.SessionId;
 
 /**
- * Who held a lock at the moment the cluster was asked.
+ * The holder of a lock at the time of the query.
  *
- * @param name of the lock
- * @param token of the current grant
- * @param session that holds the lock, as in the nodes' logs
- * @param clientName name of the holder's client, or empty
- * @param clientHost host of the holder's process, as reported by itself
- * @param clientPid process id of the holder
- * @param metadata of the acquire ({@link AcquireOptions#metadata}), or empty
- * @param waiters how many wait for the lock
- * @param lastToken the greatest that the holder can have: above {@code token} if the lock is cached
+ * @param name the name of the lock
+ * @param token the token of the current grant
+ * @param session the session that holds the lock, as it appears in the nodes' logs
+ * @param clientName the name of the holder's client, or empty
+ * @param clientHost the host of the holder's process, as reported by that process
+ * @param clientPid the process id of the holder
+ * @param metadata the metadata of the acquire ({@link AcquireOptions#metadata}), or empty
+ * @param waiters the number of waiters
+ * @param lastToken the greatest token that the holder can have; greater than {@code token} if the
+ *     lock is cached
  */
 public record LockInfo(
         String name,
@@ -40,8 +41,8 @@ public record LockInfo(
     }
 
     /**
-     * Returns whether the lock stays with its client ({@link AcquireOptions#cacheFor}), which alone
-     * knows whether it is in use.
+     * Returns whether the lock is cached by its client ({@link AcquireOptions#cacheFor}). Only that
+     * client knows whether it is in use.
      */
     public boolean isCached() {
         return lastToken.compareTo(token) > 0;

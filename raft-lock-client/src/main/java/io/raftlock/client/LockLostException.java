@@ -1,7 +1,7 @@
 package io.raftlock.client;
 
 /**
- * A held lock was lost, though its owner did not release it: others may have held it since. An
+ * A held lock was lost before its owner released it, so others may have held it since. This is an
  * {@link IllegalMonitorStateException}, because {@link java.util.concurrent.locks.Lock#unlock} may
  * throw that. A thread that never held the lock gets an {@code IllegalMonitorStateException} that
  * is not a {@code LockLostException}.

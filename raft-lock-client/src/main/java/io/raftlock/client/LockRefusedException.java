@@ -9,7 +9,7 @@ public final class LockRefusedException extends LockException {
         this.code = code;
     }
 
-    /** Returns the reason, for programs. */
+    /** Returns the reason as a machine-readable code. */
     public RefusalCode code() {
         return code;
     }

@@ -6,19 +6,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Who holds a lock or waits for it. A lock that stays taken though nobody holds it ({@link
+ * A holder of a lock, or a waiter for it. A lock that is reserved without a holder ({@link
  * AcquireOptions#minHold}, {@link LockGrant#detach}) has a user without a session.
  *
- * @param session as in the nodes' logs, or empty
- * @param clientName name of the client, or empty
- * @param clientHost host of the process, as reported by itself
- * @param clientPid process id
- * @param metadata of the acquire ({@link AcquireOptions#metadata}), or empty
- * @param permits held or wanted
- * @param token of the grant; empty for one that waits
- * @param heldFor since the grant, without the time in which no node led; empty for one that waits
- * @param left until the hold ends at the latest; empty if there is no limit
- * @param isCached as of {@link LockInfo#isCached}
+ * @param session the session as it appears in the nodes' logs, or empty
+ * @param clientName the name of the client, or empty
+ * @param clientHost the host of the process, as reported by that process
+ * @param clientPid the process id
+ * @param metadata the metadata of the acquire ({@link AcquireOptions#metadata}), or empty
+ * @param permits the number of permits held or requested
+ * @param token the token of the grant; empty for a waiter
+ * @param heldFor the time since the grant, excluding periods without a leader; empty for a waiter
+ * @param left the maximum time until the hold ends; empty if there is no limit
+ * @param isCached see {@link LockInfo#isCached}
  */
 public record LockUser(
         Optional<SessionId> session,

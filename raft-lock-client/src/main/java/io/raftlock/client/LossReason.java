@@ -1,10 +1,10 @@
 package io.raftlock.client;
 
-/** Why a session or a hold ended without a request of its owner. */
+/** Why a session or a hold ended without its owner asking for it. */
 public enum LossReason {
     /**
      * No node confirmed the session for so long that the cluster may soon grant its locks to
-     * others. Decided by the clock of this process, without any message.
+     * others. The client decides this by its local clock, without contacting the cluster.
      */
     LEASE_RAN_OUT,
     /**
@@ -14,12 +14,12 @@ public enum LossReason {
     SESSION_EXPIRED,
     /** The cluster reports that the session was closed, though not by this client. */
     SESSION_CLOSED,
-    /** The time of {@link AcquireOptions#maxHold} is over. */
+    /** The {@link AcquireOptions#maxHold} time has elapsed. */
     MAX_HOLD_REACHED,
-    /** The cluster reports that the hold had already ended when it was to be released. */
+    /** The cluster reports that the hold had already ended when the release arrived. */
     NO_LONGER_HELD,
     /** {@link RaftLockClient#close} was called. */
     CLIENT_CLOSED,
-    /** An operator has freed the lock; see {@link LockGrant#releaseRequested}. */
+    /** An operator has released the lock by force; see {@link LockGrant#releaseRequested}. */
     FORCED
 }

@@ -1,7 +1,7 @@
 package io.raftlock.client;
 
 /**
- * The place of a waiting caller in the queue of a lock.
+ * The position of a waiting caller in the queue of a lock.
  *
  * @param position 1 for the head of the queue
  */

@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A program's connection to the locks of a cluster. One client has one session, to which all its
+ * An application's connection to a raft-lock cluster. One client has one session, to which all its
  * locks belong. It opens the session at the first call that needs it and keeps it alive until the
- * client is closed. One client per program is enough: it serves any number of threads.
+ * client is closed. One client per application is enough: it serves any number of threads.
  *
  * <pre>{@code
  * RaftLockClient client = RaftLockClient.builder()
@@ -47,9 +47,10 @@ import java.util.stream.Stream;
  * client.lock("orders/42").run(() -> pay(42));
  * }</pre>
  *
- * <p>If the cluster is not reached for about the session's time to live, the session and all its
- * locks are lost. The client decides this by this process's clock, without any message. The next
- * call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost} report the loss.
+ * <p>If the cluster is unreachable for about the session's time to live, the session and all its
+ * locks are lost. The client decides this by its local clock, without contacting the cluster. The
+ * next call opens a new session. {@link #addSessionListener} and {@link LockGrant#lost} report the
+ * loss.
  *
  * <p>Locks, semaphores, latches and elections that one client returns for equal arguments are
  * equal.
@@ -77,7 +78,8 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns the lock of that name. Sends nothing, and may be called any number of times.
+     * Returns the lock with the given name. Does not contact the cluster, and may be called any
+     * number of times.
      *
      * @param name 1 to 512 bytes of UTF-8 without control characters
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
@@ -87,13 +89,14 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns several locks as one: all are acquired together, or none is. So threads that need the
-     * same locks in different orders cannot block each other. Sends nothing, and may be called any
-     * number of times.
+     * Returns several locks as one: all are acquired together, or none is. Threads that list the
+     * same locks in different orders therefore cannot deadlock. Does not contact the cluster, and
+     * may be called any number of times.
      *
-     * <p>They are the locks that {@link #lock} returns for each of the names, and exclude these.
-     * But a thread that holds them as a set cannot also lock one of them, alone or in another set,
-     * nor the reverse: that is refused at once with {@link RefusalCode#ALREADY_HELD}.
+     * <p>The members of the set are the same locks that {@link #lock} returns for these names, so
+     * the set and the single locks exclude each other. A thread that holds the set cannot also
+     * acquire one of its locks, alone or in another set, or the other way round. Such a call is
+     * refused at once with {@link RefusalCode#ALREADY_HELD}.
      *
      * @param names up to 32; the order does not matter
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if a name is not valid
@@ -105,10 +108,11 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns the latch of that name. Sends nothing, and may be called any number of times.
+     * Returns the latch with the given name. Does not contact the cluster, and may be called any
+     * number of times.
      *
-     * @param name as of {@link #lock}
-     * @param count from 1 to 1,000,000, the same in all programs
+     * @param name a valid lock name, as for {@link #lock}
+     * @param count from 1 to 1,000,000, the same in all applications
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      * @throws IllegalArgumentException if the count is out of bounds
      */
@@ -122,18 +126,18 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Takes up a hold that was detached ({@link LockGrant#detach}), by whatever program, ahead of
-     * those that wait for the lock. The grant has a new token. Not interruptible; the interrupt
-     * flag stays set.
+     * Takes up a hold that was detached ({@link LockGrant#detach}), by this or any other
+     * application, ahead of any waiters. The grant has a new token. Not interruptible; the
+     * interrupt flag stays set.
      *
-     * <p>If the call fails, the client cancels it, also when it is closed next. The cluster then
-     * keeps the reservation, and the call can be repeated. But if the session ends before the
-     * cancel arrives, or {@link #close()} does not reach the cluster, a take-up that took effect
-     * ends with the session, and the reservation is gone. The same holds if a node of the cluster
-     * is too old to restore it.
+     * <p>If the call fails, the client cancels it, even if the client is closed right afterwards.
+     * The cluster then keeps the reservation, and the call can be retried. But if the session ends
+     * before the cancel arrives, or {@link #close()} does not reach the cluster, a take-up that
+     * took effect ends with the session, and the reservation is gone. The same happens if a node of
+     * the cluster is too old to restore it.
      *
-     * @return empty if its time is over, or it was taken up before
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @return the grant, or empty if the reservation has expired or was already taken up
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      */
     public Optional<LockGrant> takeUp(DetachedHold hold, AcquireOptions options) {
         Objects.requireNonNull(hold, "hold");
@@ -141,11 +145,11 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns the read-write lock of that name. Sends nothing, and may be called any number of
-     * times. A name in use can only be used as one kind of lock: others are refused with {@link
-     * RefusalCode#WRONG_KIND}.
+     * Returns the read-write lock with the given name. Does not contact the cluster, and may be
+     * called any number of times. A name in use can only be used as one kind of lock: others are
+     * refused with {@link RefusalCode#WRONG_KIND}.
      *
-     * @param name as of {@link #lock}
+     * @param name a valid lock name, as for {@link #lock}
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public DistributedReadWriteLock readWriteLock(String name) {
@@ -153,11 +157,12 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns the semaphore of that name. Sends nothing, and may be called any number of times. As
-     * long as a permit is held, acquires by clients that give another number of permits are refused
-     * with {@link RefusalCode#WRONG_KIND}, as are other kinds of lock.
+     * Returns the semaphore with the given name. Does not contact the cluster, and may be called
+     * any number of times. As long as a permit is held, acquires by clients that declare a
+     * different number of permits are refused with {@link RefusalCode#WRONG_KIND}, as are other
+     * kinds of lock.
      *
-     * @param name as of {@link #lock}
+     * @param name a valid lock name, as for {@link #lock}
      * @param permits from 1 to 1,000,000, for all clients together
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      * @throws IllegalArgumentException if the number of permits is out of bounds
@@ -167,11 +172,11 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns a fixed number of locks that any number of keys share. Sends nothing, and may be
-     * called any number of times.
+     * Returns a fixed number of locks that any number of keys share. Does not contact the cluster,
+     * and may be called any number of times.
      *
      * @param name the names of the locks are {@code name#0}, {@code name#1} and so on
-     * @param stripes the number of locks, at least 1; has to be the same in all programs
+     * @param stripes the number of locks, at least 1; must be the same in all applications
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      * @throws IllegalArgumentException if there are no stripes
      */
@@ -185,10 +190,10 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Returns the election of that name, whose leader holds the lock of the same name. Sends
-     * nothing, and may be called any number of times.
+     * Returns the election with the given name, whose leader holds the lock of the same name. Does
+     * not contact the cluster, and may be called any number of times.
      *
-     * @param name as of {@link #lock}
+     * @param name a valid lock name, as for {@link #lock}
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      */
     public LeaderElection election(String name) {
@@ -196,15 +201,15 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Asks the cluster who holds a lock; of several holders, it is the one that has had the lock
-     * for longest. The answer was true at some moment during the call: the leader gives it only
-     * after a majority has confirmed that it leads. Opens no session. Not interruptible; the
-     * interrupt flag stays set.
+     * Asks the cluster who holds a lock. If there are several holders, returns the oldest. The
+     * result was true at some moment during the call, because the leader responds only after a
+     * majority has confirmed its leadership. Opens no session. Not interruptible; the interrupt
+     * flag stays set.
      *
-     * @param name as of {@link #lock}
-     * @return empty if nobody holds it
+     * @param name a valid lock name, as for {@link #lock}
+     * @return the holder, or empty if nobody holds the lock
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
     public Optional<LockInfo> describe(String name) {
@@ -212,13 +217,13 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Asks the cluster, as {@link #describe} does, for all who hold a lock and all who wait for it.
+     * Asks the cluster, as {@link #describe} does, for the holders and waiters of a lock.
      *
-     * @param name as of {@link #lock}
+     * @param name a valid lock name, as for {@link #lock}
      * @return empty if there are none
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid,
      *     or {@link RefusalCode#INCOMPATIBLE} if a node of the cluster is too old
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
     public Optional<LockDetails> details(String name) {
@@ -227,14 +232,14 @@ public final class RaftLockClient implements AutoCloseable {
 
     /**
      * Asks the cluster, as {@link #describe} does, whether a lock is still held by the grant with
-     * this token. Of several holders, each that {@link #details} lists has a current token. The
-     * lock may be lost a moment later. Storage that compares tokens is safe from that too; this
-     * method is for storage that cannot.
+     * this token. If there are several holders, each one that {@link #details} lists has a current
+     * token. The lock may be lost a moment later. Storage that compares tokens is protected in that
+     * case too; this method is for storage that cannot.
      *
-     * @param name as of {@link #lock}
-     * @param token as of {@link LockGrant#token}
+     * @param name a valid lock name, as for {@link #lock}
+     * @param token from {@link LockGrant#token}
      * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
-     * @throws ClusterUnavailableException if there is no answer within the request timeout
+     * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
     public TokenStatus validate(String name, FencingToken token) {
@@ -243,12 +248,12 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Checks that the cluster has a leader and a majority now, such as for a readiness probe. Opens
-     * no session and changes nothing. Not interruptible; the interrupt flag stays set.
+     * Checks that the cluster has a leader and a majority now, for example in a readiness probe.
+     * Opens no session and changes nothing. Not interruptible; the interrupt flag stays set.
      *
-     * @param timeout more than zero; two seconds bridge most changes of leader
-     * @return how long the answer took, with the search for the leader if the client had none
-     * @throws ClusterUnavailableException if there is no answer in time
+     * @param timeout must be positive; two seconds cover most leader changes
+     * @return the response time, including the search for the leader if the client had none
+     * @throws ClusterUnavailableException if there is no response in time
      * @throws IllegalArgumentException if the timeout is zero or negative
      * @throws IllegalStateException if the client is closed
      */
@@ -261,7 +266,7 @@ public final class RaftLockClient implements AutoCloseable {
         return Optional.ofNullable(keeper.session()).flatMap(ClientSession::id);
     }
 
-    /** Returns the state of the session, by the clock of this process. */
+    /** Returns the state of the session, according to the local clock. */
     public SessionState sessionState() {
         return keeper.state();
     }
@@ -285,14 +290,14 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Closes the session, which releases all its locks, and ends the client's threads. Takes at
+     * Closes the session, which releases all its locks, and stops the client's threads. Takes at
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
      * session expires. Releases that were not awaited ({@link AcquireOptions#asyncRelease}) are
-     * confirmed first. Calls that wait, and all later ones, fail with {@link
-     * IllegalStateException}. Grants that are held are lost with {@link LossReason#CLIENT_CLOSED};
-     * {@link #close(Duration)} waits for them. Candidates resign; their listeners and tasks have
-     * one second to return before others can be elected. Call {@link Candidate#resign} first to
-     * wait for them. Not interruptible; the interrupt flag stays set. A second call does nothing.
+     * confirmed first. Waiting calls, and all later ones, fail with {@link IllegalStateException}.
+     * Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}; {@link #close(Duration)}
+     * waits for them. Candidates resign; their listeners and tasks have one second to return before
+     * others can be elected. Call {@link Candidate#resign} first to wait for them. Not
+     * interruptible; the interrupt flag stays set. A second call does nothing.
      */
     @Override
     public void close() {
@@ -300,9 +305,9 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Closes the client after its holders have finished. Acquires that wait, and all later ones,
-     * fail with {@link IllegalStateException} at once, and candidates resign. Locks that are held
-     * stay held until they are released or the time is up. Then the client is closed as by {@link
+     * Closes the client after its holders have finished. Waiting acquires, and all later ones, fail
+     * with {@link IllegalStateException} at once, and candidates resign. Locks that are held stay
+     * held until they are released or the time is up. Then the client is closed as by {@link
      * #close()}, which other threads may call earlier.
      *
      * <p>An interrupt ends the wait: the client is closed at once, and the interrupt flag stays
@@ -317,9 +322,9 @@ public final class RaftLockClient implements AutoCloseable {
     }
 
     /**
-     * Makes {@link #close(Duration)} wait for work as it waits for holders, and serve {@link
-     * #takeUp} meanwhile. For work under a detached hold, which needs this client to free its lock.
-     * {@link #close()} does not wait.
+     * Makes {@link #close(Duration)} wait for the given work as it waits for holders, and keep
+     * serving {@link #takeUp} in the meantime. This is meant for work under a detached hold, which
+     * needs this client to release its lock. {@link #close()} does not wait.
      *
      * @param work completes, in any way, when it no longer needs this client
      */
@@ -327,7 +332,7 @@ public final class RaftLockClient implements AutoCloseable {
         core.router().delayCloseUntil(Objects.requireNonNull(work, "work"));
     }
 
-    /** Names the client and its session. Sends nothing. */
+    /** Returns a description of the client and its session, without contacting the cluster. */
     @Override
     public String toString() {
         String session = sessionId().map(id -> ", session " + id).orElse("");
@@ -360,10 +365,10 @@ public final class RaftLockClient implements AutoCloseable {
         private Builder() {}
 
         /**
-         * Sets the client addresses of one or more nodes; the client learns the others from the
-         * cluster, also when they change. Replaces earlier ones.
+         * Sets the client addresses of one or more nodes; the client discovers the others from the
+         * cluster, and follows membership changes. Replaces any addresses set earlier.
          *
-         * @param addresses each {@code host:port} or {@code [IPv6]:port}; one text may contain
+         * @param addresses each {@code host:port} or {@code [IPv6]:port}; one string may contain
          *     several, separated by commas
          * @throws IllegalArgumentException if one of them is not an address
          */
@@ -378,9 +383,10 @@ public final class RaftLockClient implements AutoCloseable {
 
         /**
          * Sets the time to live of the session: how long the cluster keeps the locks of a client
-         * that it does not hear from. Short times free a dead client's locks sooner, long ones
-         * survive longer pauses. Default 10 seconds. Below about 5 seconds, a failing leader can
-         * cost the client its locks, because nobody answers until the next one is elected.
+         * that it does not hear from. A short TTL frees a dead client's locks sooner; a long one
+         * survives longer pauses. Default: 10 seconds. Below about 5 seconds, a leader failure can
+         * cost the client its locks, because no node confirms the session until the next leader is
+         * elected.
          *
          * @param ttl from half a second to a day, in whole milliseconds
          * @throws IllegalArgumentException if it is out of these bounds
@@ -400,9 +406,10 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets how long calls that do not wait for a lock look for the cluster. Default 5 seconds.
+         * Sets how long calls that do not wait for a lock keep trying to reach the cluster.
+         * Default: 5 seconds.
          *
-         * @param timeout more than zero
+         * @param timeout must be positive
          * @throws IllegalArgumentException if it is zero or negative
          */
         public Builder requestTimeout(Duration timeout) {
@@ -412,7 +419,7 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets what acquires do while the cluster does not serve this client. Default: {@link
+         * Sets what acquires do while the cluster is unavailable to this client. Default: {@link
          * UnavailablePolicy#WAIT}.
          *
          * @param policy for all acquires without one of their own ({@link
@@ -429,8 +436,8 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Lets locks stay with this client for that time after their release, so that it can take
-         * them again without a message. Default: zero, which gives each lock back with its release.
+         * Caches locks in this client for the given time after they are released, so that it can
+         * acquire them again without contacting the cluster. Default: zero, which disables caching.
          *
          * @param time for all acquires without one of their own; see {@link
          *     AcquireOptions#cacheFor}
@@ -454,10 +461,11 @@ public final class RaftLockClient implements AutoCloseable {
 
         /**
          * Lets callers in this client pass cached locks to each other, within these limits while
-         * another client waits; see {@link AcquireOptions#localHandOff}. Needs {@link #cacheFor}.
-         * Default: off.
+         * another client is waiting; see {@link AcquireOptions#localHandOff}. Requires {@link
+         * #cacheFor}. Default: off.
          *
-         * @throws IllegalArgumentException if a limit is negative, or only the time is zero
+         * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero
+         *     and {@code maxTurns} is not
          */
         public Builder localHandOff(int maxTurns, Duration maxTime) {
             handOff = new HandOffLimit(maxTurns, maxTime);
@@ -478,11 +486,11 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets as which user the client asks. Calls that this user may not make fail with {@link
-         * RefusalCode#DENIED}. Default: none, which is for clusters without users, and for clients
-         * that show a certificate.
+         * Sets the user that the client authenticates as. Calls that this user may not make fail
+         * with {@link RefusalCode#DENIED}. Default: none, which is for clusters without users, and
+         * for clients that authenticate with a certificate.
          *
-         * @param credentials of a user of the cluster
+         * @param credentials the user's name and secret
          */
         public Builder credentials(Credentials credentials) {
             this.credentials = Objects.requireNonNull(credentials, "credentials");
@@ -493,7 +501,7 @@ public final class RaftLockClient implements AutoCloseable {
          * Encrypts all connections with TLS 1.3, which the nodes must be configured for. Default:
          * not encrypted.
          *
-         * @param options whom the client trusts, and what it shows
+         * @param options the CAs to trust and the client certificate, if any
          */
         public Builder tls(TlsOptions options) {
             tls = Objects.requireNonNull(options, "options");
@@ -508,11 +516,11 @@ public final class RaftLockClient implements AutoCloseable {
          *
          * <p>Tasks on the executor may call methods that block, and may wait for the future of an
          * acquire. Stages made from that future, and the future of a release, complete on the
-         * executor: a task that waits for them needs another thread of it.
+         * executor: a task that waits for them needs a second executor thread.
          *
-         * <p>By default, session listeners and election observers have threads apart from all other
-         * callbacks. An executor gets their events first, but they wait if all its threads are
-         * blocked. Candidates never use it.
+         * <p>By default, session listeners and election observers run on threads separate from all
+         * other callbacks. With a custom executor their events have priority, but they wait if all
+         * its threads are blocked. Candidates never use it.
          *
          * @param executor is not shut down by the client; must not drop tasks silently
          */
@@ -522,10 +530,10 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Sets after which wait for a lock the client logs a warning that names the holder, once
-         * for each call. Default 30 seconds.
+         * Sets how long a call may wait for a lock before the client logs a warning that names the
+         * holder. The warning is logged once per call. Default: 30 seconds.
          *
-         * @param threshold more than zero
+         * @param threshold must be positive
          * @throws IllegalArgumentException if it is zero or negative
          */
         public Builder longWaitThreshold(Duration threshold) {
@@ -539,13 +547,13 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
-         * Adds the client's meters to a registry of Micrometer until the client is closed. Their
-         * names begin with {@code raftlock.client}, and the tag {@code client} has the name of the
+         * Adds the client's meters to a Micrometer registry until the client is closed. Their names
+         * begin with {@code raftlock.client}, and the tag {@code client} has the name of the
          * client. Default: no meters.
          *
          * @param lockTag returns the tag {@code lock} for the name of a lock, such as {@code
-         *     orders} for {@code orders/42}. Each value has meters of its own, so let there be few.
-         *     Must return quickly
+         *     orders} for {@code orders/42}. Each value gets its own meters, so keep the number of
+         *     values small. Must return quickly
          */
         public Builder meterRegistry(
                 MeterRegistry registry, Function<? super String, String> lockTag) {

@@ -8,13 +8,13 @@ public enum RefusalCode {
     BUSY,
     /** Waiting would close a cycle of owners that wait for each other. The message names them. */
     DEADLOCK,
-    /** The queue of the lock has reached its limit. */
+    /** The lock's queue is full. */
     QUEUE_FULL,
     /**
      * The name is in use as another kind of lock, or as a semaphore with another number of permits.
      */
     WRONG_KIND,
-    /** A reader asked for the write lock while another reader waits for it. */
+    /** A reader asked for the write lock while another reader is waiting for it. */
     UPGRADE_NOT_ALLOWED,
     /** The lock name is empty, too long, or contains characters that are not allowed. */
     INVALID_NAME,
@@ -25,11 +25,11 @@ public enum RefusalCode {
     /** The cluster has reached its limit of sessions. */
     TOO_MANY_SESSIONS,
     /**
-     * A limit of the cluster, of this client's name or of a prefix is reached. The message says
-     * which.
+     * A cluster limit, or a quota for this client or a lock prefix, has been reached. The message
+     * says which.
      */
     LIMIT_REACHED,
-    /** The owner holds the lock already, or waits for it. */
+    /** The owner already holds the lock or is waiting for it. */
     ALREADY_HELD,
     /** The acquire was cancelled, or the awaited latch was deleted or has expired. */
     CANCELLED,

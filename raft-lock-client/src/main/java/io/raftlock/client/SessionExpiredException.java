@@ -1,8 +1,8 @@
 package io.raftlock.client;
 
 /**
- * The session ended while the call waited, so the call has lost its place in the queue and owns
- * nothing. The next call opens a new session.
+ * The session ended while the call was waiting, so the call has lost its position in the queue and
+ * holds nothing. The next call opens a new session.
  */
 public final class SessionExpiredException extends LockException {
     private final LossReason reason;

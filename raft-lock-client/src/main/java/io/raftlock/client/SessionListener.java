@@ -10,7 +10,7 @@ import java.time.Duration;
  * <pre>{@code
  * client.addSessionListener(new SessionListener() {
  *     public void onLost(LossReason reason) {
- *         worker.stop(); // all locks of this program are lost
+ *         worker.stop(); // all locks of this application are lost
  *     }
  * });
  * }</pre>
@@ -18,45 +18,50 @@ import java.time.Duration;
 public interface SessionListener {
 
     /**
-     * No leader has served the client for a sixth of the session's time to live, but at least half
-     * a second and at most two. Changes of leader are mostly shorter, and are not reported. The
-     * locks are still held; new acquires wait. Comes before {@link #onSuspect}, and also if the
-     * first call of a client finds no leader.
+     * Called when the client has had no leader for a sixth of the session's time to live, but at
+     * least half a second and at most two. Most leader changes are shorter, and are not reported.
+     * The locks are still held; new acquires wait. This event precedes {@link #onSuspect}, and also
+     * occurs if a client's first call finds no leader.
      *
-     * <p>A client without a session sends nothing while nobody calls it. It notices that its
-     * connection has broken, but not that a node no longer answers.
+     * <p>A client without a session sends nothing while it is idle. It notices that its connection
+     * has broken, but not that a node no longer responds.
      *
-     * @param reason names the nodes that were tried, and what became of each
+     * @param reason names the nodes that were tried, and the result of each attempt
      */
     default void onDisconnected(String reason) {}
 
-    /** A leader serves the client again. Called once after each {@link #onDisconnected}. */
+    /**
+     * Called when the client is connected to a leader again, once after each {@link
+     * #onDisconnected}.
+     */
     default void onConnected() {}
 
     /**
-     * No node has confirmed the session for a third of its time to live. The locks are still held.
+     * Called when no node has confirmed the session for a third of its time to live. The locks are
+     * still held.
      *
      * @param left time until the client gives up the session unless a node confirms it
      */
     default void onSuspect(Duration left) {}
 
-    /** The suspect session is confirmed again; no lock was lost. */
+    /** Called when a suspect session has been confirmed again. No lock was lost. */
     default void onRecovered() {}
 
     /**
-     * The session has ended and all its locks are lost. This is final: the next call opens another
-     * session. Not called if the session ended by {@link RaftLockClient#close}.
+     * Called when the session has ended and all its locks are lost. This is final: the next call
+     * opens another session. Not called if the session ended by {@link RaftLockClient#close}.
      *
      * @param reason why it ended
      */
     default void onLost(LossReason reason) {}
 
     /**
-     * A lock was lost before its release took effect, and its holder has not been told, because it
-     * did not wait for the release ({@link AcquireOptions#asyncRelease}). A release that waits
-     * throws {@link LockLostException} instead. If the session has ended, {@link #onLost} follows.
+     * Called when a lock was lost before its release took effect, and the loss was not reported to
+     * its holder because it did not wait for the release ({@link AcquireOptions#asyncRelease}). A
+     * release that waits throws {@link LockLostException} instead. If the session has ended, {@link
+     * #onLost} follows.
      *
-     * @param lockName as of {@link LockGrant#lockName}
+     * @param lockName as returned by {@link LockGrant#lockName}
      * @param reason why it was lost
      */
     default void onLostBeforeRelease(String lockName, LossReason reason) {}

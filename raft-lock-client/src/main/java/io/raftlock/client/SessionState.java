@@ -1,10 +1,13 @@
 package io.raftlock.client;
 
-/** The state of a client's session, by the client's own clock and without sending a message. */
+/**
+ * The state of a client's session, determined by the client's local clock without contacting the
+ * cluster.
+ */
 public enum SessionState {
     /** No call has needed a session yet, or the cluster refused to open one. */
     NONE,
-    /** The client is opening a session, and the cluster has not answered yet. */
+    /** The client is opening a session, and the cluster has not responded yet. */
     OPENING,
     /** The cluster has confirmed the session recently. */
     ACTIVE,

@@ -9,16 +9,17 @@ package io.raftlock.client;
  * customers.get("Zo\u00eb").run(() -> bill("Zo\u00eb"));
  * }</pre>
  *
- * <p>Do not hold the locks of several keys by grants: these are not reentrant, and two grants of
- * one stripe wait for each other. A thread can take several keys by {@link DistributedLock#lock};
- * to avoid deadlocks, it takes them in the order of {@link DistributedLock#name}.
+ * <p>Do not use grants to hold the locks of several keys: grants are not reentrant, so two keys
+ * with the same stripe would block each other. A thread can lock several keys with {@link
+ * DistributedLock#lock}; to avoid deadlocks, it should lock them in the order of {@link
+ * DistributedLock#name}.
  *
- * <p>All programs have to use the same number of stripes. Otherwise they take different locks for
- * the same key.
+ * <p>All applications must use the same number of stripes. Otherwise they acquire different locks
+ * for the same key.
  */
 public interface StripedLock {
 
-    /** Returns the name that the names of all stripes begin with. */
+    /** Returns the common prefix of the stripes' names. */
     String name();
 
     /** Returns the number of locks. */
@@ -30,7 +31,7 @@ public interface StripedLock {
      * {@code cbf43926}; with 64 stripes and the name {@code accounts}, its lock is {@code
      * accounts#38}. This never changes.
      *
-     * @param key any text
+     * @param key any string
      */
     DistributedLock get(String key);
 }

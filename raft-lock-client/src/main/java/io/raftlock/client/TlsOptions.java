@@ -25,11 +25,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * How a client encrypts its connections, and whom it trusts. Immutable: each method returns a
- * changed copy, as in {@code TlsOptions.defaults().authority(Path.of("ca.pem"))}.
+ * The TLS settings of a client. Instances are immutable: each method returns a modified copy, as in
+ * {@code TlsOptions.defaults().authority(Path.of("ca.pem"))}.
  *
- * <p>The certificate of each node must be for the host in its client address. Files that change are
- * read again while the client runs.
+ * <p>The certificate of each node must be valid for the host in its client address. Files that
+ * change are reloaded while the client runs.
  */
 public final class TlsOptions {
     private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, null, new char[0]);
@@ -54,17 +54,17 @@ public final class TlsOptions {
     }
 
     /**
-     * Returns options that trust what the JVM trusts, by its own trust store or that of {@code
-     * javax.net.ssl.trustStore}, and show no certificate.
+     * Returns options that use the JVM's trust store, or the one set by {@code
+     * javax.net.ssl.trustStore}, and no client certificate.
      */
     public static TlsOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * Trusts nodes whose certificates one of these authorities has signed, and no others.
+     * Trusts only nodes whose certificates are signed by one of the given CAs.
      *
-     * @param pem file with the certificates of one or more authorities
+     * @param pem a PEM file with one or more CA certificates
      */
     public TlsOptions authority(Path pem) {
         return new TlsOptions(
@@ -72,10 +72,10 @@ public final class TlsOptions {
     }
 
     /**
-     * Shows the nodes a certificate, whose common name is the user's name.
+     * Authenticates with a client certificate, whose common name is the user name.
      *
-     * @param pem file with the certificate, and then those between it and its authority
-     * @param key file with its private key, in PKCS#8, PKCS#1 or SEC1 and not encrypted
+     * @param pem a PEM file with the certificate, followed by any intermediate certificates
+     * @param key a file with its unencrypted private key, in PKCS#8, PKCS#1 or SEC1 format
      */
     public TlsOptions certificate(Path pem, Path key) {
         return new TlsOptions(
@@ -87,12 +87,12 @@ public final class TlsOptions {
     }
 
     /**
-     * Takes both from a key store: shows the certificate of its private key, if it has one, and
-     * trusts the authorities in it, if there are any. What is set by {@link #authority} or {@link
-     * #certificate} comes first.
+     * Uses a key store: its private key entry, if any, as the client certificate, and its CA
+     * certificates, if any, as the trusted CAs. Settings made with {@link #authority} or {@link
+     * #certificate} take precedence.
      *
-     * @param file in PKCS 12, such as {@code billing.p12}
-     * @param password of the file and its key
+     * @param file a PKCS 12 file, such as {@code billing.p12}
+     * @param password the password of the file and its key
      */
     public TlsOptions store(Path file, char[] password) {
         return new TlsOptions(

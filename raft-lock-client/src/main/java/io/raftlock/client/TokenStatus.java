@@ -6,18 +6,18 @@ package io.raftlock.client;
  */
 public enum TokenStatus {
     /**
-     * The lock is held by the grant with this token, or has stayed with its client since ({@link
-     * AcquireOptions#cacheFor}).
+     * The lock is held by the grant with this token, or has been cached by its client since then
+     * ({@link AcquireOptions#cacheFor}).
      */
     CURRENT,
 
-    /** The lock has been granted to somebody else since, or nobody holds it. */
+    /** The lock has been granted to someone else since, or nobody holds it. */
     STALE,
 
     /**
-     * The token is greater than the holder's, so the cluster has not issued it for this lock. Also
-     * the verdict on the newest holders of a lock that has more than {@link RaftLockClient#details}
-     * lists.
+     * The token is greater than the holder's, so the cluster has not issued it for this lock. This
+     * is also the result for the newest holders of a lock that has more holders than {@link
+     * RaftLockClient#details} lists.
      */
     UNKNOWN
 }

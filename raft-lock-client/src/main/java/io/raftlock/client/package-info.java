@@ -21,9 +21,9 @@
  *
  * <p>A {@link DistributedLock} can be held by a thread, as a reentrant {@link
  * java.util.concurrent.locks.Lock}, or by a {@link LockGrant}, which any thread may release and
- * which can be acquired asynchronously. Waiters are served in the order of their arrival. {@link
- * AcquireOptions} limit how long a hold lasts, cache a lock in the client, and choose an {@link
- * UnavailablePolicy} for outages. A {@link DetachedHold} passes a lock to another process.
+ * which can be acquired asynchronously. Waiters are served in arrival order. {@link AcquireOptions}
+ * limit how long a hold lasts, cache a lock in the client, and choose an {@link UnavailablePolicy}
+ * for outages. A {@link DetachedHold} passes a lock to another process.
  *
  * <h2>Other kinds</h2>
  *
@@ -40,15 +40,15 @@
  *
  * <p>A client that cannot reach the cluster, or is paused, for about the session's time to live
  * loses its locks. {@link LockGrant#isHeld}, {@link LockGrant#lost} and a {@link SessionListener}
- * report that, with a {@link LossReason}. A paused holder may still write before it notices. So
- * each grant has a {@link FencingToken}, by which storage rejects earlier holders; {@link
+ * report that, with a {@link LossReason}. A paused holder may still write before it notices. Each
+ * grant therefore has a {@link FencingToken}, with which storage rejects earlier holders; {@link
  * io.raftlock.client.guard} does that for SQL databases and services.
  *
  * <h2>Failures</h2>
  *
  * <ul>
  *   <li>{@link LockRefusedException}: the call had no effect; its {@link RefusalCode} says why
- *   <li>{@link ClusterUnavailableException}: no leader answered in time, and nothing is held
+ *   <li>{@link ClusterUnavailableException}: no leader responded in time, and nothing is held
  *   <li>{@link SessionExpiredException}: the session ended during the wait; call again
  *   <li>{@link OutcomeUnknownException}: the call may or may not have taken effect
  *   <li>{@link LockLostException}: the hold ended before it was released

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * A node of a cluster inside this program. Three instances of a service can carry their cluster
- * themselves:
+ * A cluster node that runs inside this application. Three instances of a service can form their own
+ * cluster:
  *
  * <pre>{@code
  * EmbeddedNode node = EmbeddedNode.builder()
@@ -26,9 +26,9 @@ import java.util.function.Consumer;
  * RaftLockClient client = RaftLockClient.builder().endpoints(node.endpoints()).build();
  * }</pre>
  *
- * <p>The node has its own class loader with its own libraries, and logs through the program's
- * SLF4J. If it cannot go on, it ends itself, and never the process. Close the client before the
- * node.
+ * <p>The node has its own class loader with its own libraries, and logs through the application's
+ * SLF4J. It installs no signal handlers. After a fatal error the node stops, but never terminates
+ * the process. Close the client before the node.
  */
 public final class EmbeddedNode implements AutoCloseable {
     private final HostedNode node;
@@ -47,29 +47,29 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Returns the client addresses of all configured members, this node's first, as {@code
-     * RaftLockClient.builder().endpoints} takes them.
+     * Returns the client addresses of all configured members, this node's first, in the form that
+     * {@code RaftLockClient.builder().endpoints} accepts.
      */
     public String[] endpoints() {
         return endpoints.toArray(String[]::new);
     }
 
     /**
-     * Returns whether this node leads or follows a leader. If not, the cluster may still serve
+     * Returns whether this node is the leader or follows one. If not, the cluster may still serve
      * clients at the other nodes.
      */
     public boolean isServing() {
         return node.isServing();
     }
 
-    /** Returns one line for people on what this node does, such as {@code n1 follows n2}. */
+    /** Returns a human-readable line about this node's state, such as {@code n1 follows n2}. */
     public String status() {
         return node.status();
     }
 
     /**
-     * Stops the node within ten seconds. If it leads, another one takes over at once. Its data
-     * stays where it is, and the node can be started again.
+     * Stops the node within ten seconds. If it is the leader, another node takes over at once. Its
+     * data is kept, and the node can be started again.
      */
     @Override
     public void close() {
@@ -98,13 +98,13 @@ public final class EmbeddedNode implements AutoCloseable {
             return option("node-id", id);
         }
 
-        /** Sets the name of the cluster, the same on all nodes. Default {@code raft-lock}. */
+        /** Sets the name of the cluster, the same on all nodes. Default: {@code raft-lock}. */
         public Builder cluster(String name) {
             return option("cluster", name);
         }
 
         /**
-         * Adds a member of the cluster. All nodes have the same members, best three or five.
+         * Adds a member of the cluster. All nodes have the same members, preferably three or five.
          *
          * @param raftAddress {@code host:port} at which the other nodes reach it
          * @param clientAddress {@code host:port} at which clients reach it
@@ -119,16 +119,16 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Sets the directory of this node alone, which must outlive the program: a node that comes
-         * back without its data is refused by its cluster.
+         * Sets this node's own data directory, which must survive restarts of the application: a
+         * node that comes back without its data is refused by its cluster.
          */
         public Builder dataDirectory(Path directory) {
             return option("data-dir", directory.toAbsolutePath().toString());
         }
 
         /**
-         * Sets any other key of the configuration, which {@code docs/configuration.md} lists, such
-         * as {@code session.min-ttl}.
+         * Sets any other configuration key listed in {@code docs/configuration.md}, such as {@code
+         * session.min-ttl}.
          */
         public Builder option(String key, String value) {
             options.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
@@ -136,9 +136,9 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Makes a cluster of this node alone, for tests and trials: on free ports of the loopback
-         * interface, with a directory that {@link EmbeddedNode#close} deletes. Members and a
-         * directory that are set take precedence.
+         * Makes this node a single-node cluster, for tests and evaluation. It runs on free ports of
+         * the loopback interface, with a directory that {@link EmbeddedNode#close} deletes. Members
+         * and a directory that are set explicitly take precedence.
          */
         public Builder temporary() {
             isTemporary = true;
@@ -146,9 +146,10 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Sets who is told if the node ends by itself: its disk is full or broken, its data is
-         * damaged, or it was removed from its cluster. Called once, on a thread of its own, when
-         * the node has ended. The other nodes go on; the program can start this one again.
+         * Sets a listener that is notified if the node stops on its own because its disk is full or
+         * broken, its data is damaged, or it was removed from its cluster. It is called once, on a
+         * dedicated thread, after the node has stopped. The other nodes keep running; the
+         * application can start this one again.
          */
         public Builder onFailure(Consumer<? super EmbeddedNodeException> listener) {
             failureListener = Objects.requireNonNull(listener, "listener");
@@ -156,8 +157,8 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Starts the node. Returns when it runs. A new cluster begins when all its members have
-         * been started; this does not wait for them.
+         * Starts the node, and returns once it is running. A new cluster is bootstrapped when all
+         * its members have been started; this method does not wait for them.
          *
          * @throws EmbeddedNodeException if a setting is wrong or the node cannot start
          */

@@ -1,6 +1,6 @@
 package io.raftlock.embedded;
 
-/** A node cannot start or go on. The message says why, and what to do. */
+/** A node cannot start or keep running. The message says why, and what to do. */
 public final class EmbeddedNodeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

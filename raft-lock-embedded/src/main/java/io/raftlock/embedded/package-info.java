@@ -1,4 +1,4 @@
-/** Nodes that run inside a program. Begin with {@link io.raftlock.embedded.EmbeddedNode}. */
+/** Nodes that run inside an application. Start with {@link io.raftlock.embedded.EmbeddedNode}. */
 @NullMarked
 package io.raftlock.embedded;
 

@@ -36,7 +36,14 @@ import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A node. Creates its parts and connects them; no other class sees them all. */
+/**
+ * A node. Creates its parts and connects them; no other class sees them all.
+ *
+ * <p>The Raft engine installs a handler for SIGUSR2, the signal with which the JVM samples threads.
+ * To use Flight Recorder in a process that starts a node through this class, set the environment
+ * variable {@code _JAVA_SR_SIGNUM=40} on Linux, as the launcher does. Nodes started through {@code
+ * raft-lock-embedded} do not need it.
+ */
 public final class RaftLockServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockServer.class);
 
@@ -110,10 +117,10 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     /**
-     * Starts a node. When this returns, it has joined its cluster or goes on trying to.
+     * Starts a node. When this returns, it has joined its cluster or is still trying to.
      *
-     * @param fatal told when the node cannot go on and has to end
-     * @throws NodeStartException if the node cannot start; none of its threads is left then
+     * @param fatal notified when the node has a fatal error and must stop
+     * @throws NodeStartException if the node cannot start; none of its threads is left running
      */
     public static RaftLockServer start(NodeConfig config, FatalHandler fatal)
             throws NodeStartException {
@@ -270,7 +277,7 @@ public final class RaftLockServer implements AutoCloseable {
                 failure);
     }
 
-    /** Returns whether the node leads or follows a leader, and more for people. */
+    /** Returns whether the node is the leader or follows one, with a human-readable description. */
     public AdminPages.Health health() {
         return pages.health();
     }
@@ -291,8 +298,8 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     /**
-     * Stops a node that cannot go on, if its process does not end: it answers no client any more,
-     * and neither finishes what is in flight nor transfers leadership.
+     * Stops a node after a fatal error, for a process that keeps running. The node no longer
+     * responds to clients, and neither finishes what is in flight nor transfers leadership.
      */
     public void abort() {
         stop(

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a {@code String} that gets {@link TestCluster#endpoints} in a {@link RaftLockTest}. */
+/** Marks a {@code String} that receives {@link TestCluster#endpoints} in a {@link RaftLockTest}. */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented

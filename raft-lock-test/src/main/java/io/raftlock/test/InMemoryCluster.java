@@ -13,8 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cluster that starts at once and fails when a test says so. Its locks and sessions are those of
- * a real node, but kept in memory alone.
+ * A cluster that starts instantly and lets a test inject failures. Its locks and sessions behave
+ * like those of a real node, but are kept only in memory.
  *
  * <pre>{@code
  * try (InMemoryCluster cluster = new InMemoryCluster()) {
@@ -49,8 +49,8 @@ public final class InMemoryCluster extends TestCluster {
     }
 
     /**
-     * Ends the client's session, like that of a client that the cluster has not heard for too long.
-     * The client has lost all its locks, and knows it, when this returns.
+     * Ends the client's session as if it had expired. The client has lost all its locks, and knows
+     * it, when this returns.
      *
      * @throws IllegalStateException if it has no session; its first lock opens one
      */
@@ -84,25 +84,25 @@ public final class InMemoryCluster extends TestCluster {
     }
 
     /**
-     * Lets the next lock, release or other change take effect, and stops the cluster before it
-     * answers. So the client cannot know the outcome until {@link #restart}.
+     * Lets the next acquire, release or other change take effect, and stops the cluster before it
+     * responds. The client therefore cannot know the outcome until {@link #restart}.
      */
     public void stopBeforeNextAnswer() {
         disturb(node::stopBeforeNextAnswer);
     }
 
     /**
-     * Lets each lock, release and other change take that much longer until {@link #restart}.
+     * Delays each acquire, release and other change by the given time, until {@link #restart}.
      *
-     * @param by less than a sixth of the clients' {@code sessionTtl}, after which they would take
-     *     the node for dead
+     * @param by less than a sixth of the clients' {@code sessionTtl}, after which they would
+     *     consider the node dead
      */
     public void delay(Duration by) {
         disturb(() -> node.delay(by));
     }
 
     /**
-     * Moves the cluster's clock on. This ends what has a time limit: {@code maxHold}, {@code
+     * Advances the cluster's clock. This expires whatever has a time limit: {@code maxHold}, {@code
      * minHold} and detached holds. Sessions stay open.
      */
     public void advance(Duration time) {

@@ -10,12 +10,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives the tests of a class a cluster. Constructors, tests and their lifecycle methods can have
- * parameters of these types:
+ * Provides a cluster for the tests of a class. Constructors, tests and their lifecycle methods can
+ * have parameters of these types:
  *
  * <ul>
- *   <li>{@link io.raftlock.client.RaftLockClient}: each is a client of its own, which is closed
- *       after the test;
+ *   <li>{@link io.raftlock.client.RaftLockClient}: each is a separate client, which is closed after
+ *       the test;
  *   <li>{@link TestCluster}: the cluster of the class and its nested classes. If a test stops it,
  *       it is restarted for the next one;
  *   <li>{@code String} with {@link Endpoints}: the address of that cluster.

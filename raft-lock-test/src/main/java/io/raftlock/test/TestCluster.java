@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A cluster for tests: one real node in this process, on free ports of the loopback interface and
- * with libraries of its own.
+ * with its own copies of its libraries.
  *
  * <pre>{@code
  * try (TestCluster cluster = new TestCluster()) {
@@ -17,7 +17,8 @@ import java.util.List;
  * }
  * }</pre>
  *
- * <p>Its data is in a temporary directory, which {@link #close} deletes. For use by any thread.
+ * <p>Its data is in a temporary directory, which {@link #close} deletes. Safe for use by several
+ * threads.
  */
 public sealed class TestCluster implements AutoCloseable permits InMemoryCluster {
     private final TestNode node;
@@ -49,7 +50,7 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
 
     /**
      * Returns a new client with default options, which is closed with the cluster at the latest.
-     * Two clients are like two programs: they exclude each other.
+     * Two clients are like two applications: they exclude each other.
      */
     public final synchronized RaftLockClient newClient() {
         requireOpen();
@@ -59,7 +60,7 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
         return client;
     }
 
-    /** Lets the cluster answer nobody until {@link #restart}. */
+    /** Stops the cluster from responding until {@link #restart}. */
     public final synchronized void stop() {
         requireOpen();
         isDisturbed = true;
@@ -97,7 +98,9 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
         }
     }
 
-    /** Closes the clients that it has made, and ends the cluster. A second call does nothing. */
+    /**
+     * Closes the clients that it has created, and stops the cluster. A second call does nothing.
+     */
     @Override
     public final synchronized void close() {
         if (!isClosed) {

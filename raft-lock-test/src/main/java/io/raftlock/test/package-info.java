@@ -1,6 +1,7 @@
 /**
- * Clusters for tests of programs that use locks. Begin with {@link io.raftlock.test.RaftLockTest}
- * if you use JUnit, and with {@link io.raftlock.test.TestCluster} otherwise.
+ * Clusters for tests of applications that use locks. Start with {@link
+ * io.raftlock.test.RaftLockTest} if you use JUnit, and with {@link io.raftlock.test.TestCluster}
+ * otherwise.
  */
 @NullMarked
 package io.raftlock.test;

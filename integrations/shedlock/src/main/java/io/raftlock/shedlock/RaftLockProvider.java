@@ -38,9 +38,9 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>A lock stays taken until it is unlocked or its {@code lockAtMostFor} is over, and at least for
- * its {@code lockAtLeastFor}, by the clock of the cluster. That is so even if the program ends or
- * is cut off from the cluster: a lock does not end with the client's session.
+ * <p>A lock stays held until it is unlocked or its {@code lockAtMostFor} has elapsed, and at least
+ * for its {@code lockAtLeastFor}, as measured by the cluster's clock. This is true even if the
+ * application exits or is cut off from the cluster: a lock does not end with the client's session.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
@@ -57,18 +57,18 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
     private final RaftLockClient client;
     private final String prefix;
 
-    /** Makes a provider whose locks have the same names in ShedLock and in the cluster. */
+    /** Creates a provider whose locks have the same names in ShedLock and in the cluster. */
     public RaftLockProvider(RaftLockClient client) {
         this(client, "");
     }
 
     /**
-     * Makes a provider whose locks are apart from those of other applications.
+     * Creates a provider whose locks are separate from those of other applications.
      *
-     * @param client stays open; close it after this provider, or with {@link
-     *     RaftLockClient#close(Duration)}
-     * @param prefix precedes each name in the cluster; ends with a separator, as in {@code
-     *     "billing/"}
+     * @param client the client, which the provider does not close; close it after this provider, or
+     *     with {@link RaftLockClient#close(Duration)}
+     * @param prefix prepended to each name in the cluster; should end with a separator, as in
+     *     {@code "billing/"}
      */
     public RaftLockProvider(RaftLockClient client, String prefix) {
         this.client = Objects.requireNonNull(client, "client");
@@ -76,13 +76,13 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
     }
 
     /**
-     * Takes the lock if it is free. Does not wait for it.
+     * Acquires the lock if it is free, without waiting.
      *
-     * @return the lock, or empty if it is taken
-     * @throws io.raftlock.client.ClusterUnavailableException if the cluster does not answer within
+     * @return the lock, or empty if it is already held
+     * @throws io.raftlock.client.ClusterUnavailableException if the cluster does not respond within
      *     the client's request timeout
-     * @throws io.raftlock.client.LockRefusedException if the cluster refused, or the name is not
-     *     that of a lock
+     * @throws io.raftlock.client.LockRefusedException if the cluster refused the request, or the
+     *     name is not a valid lock name
      * @throws IllegalArgumentException if {@code lockAtMostFor} is zero or more than ten years
      */
     @Override
@@ -122,20 +122,20 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
     }
 
     /**
-     * Returns the fencing token of the job that this thread runs, for a guard. It stays the same
-     * when the lock is extended, and when its time is over.
+     * Returns the fencing token of the job that this thread is running, to pass to a guard. It
+     * stays the same when the lock is extended, and after it has expired.
      *
-     * @param name of the lock in ShedLock, without the prefix
-     * @throws IllegalStateException if this thread has not taken that lock, or has unlocked it
+     * @param name the name of the lock in ShedLock, without the prefix
+     * @throws IllegalStateException if this thread has not acquired that lock, or has unlocked it
      */
     public static FencingToken fencingToken(String name) {
         return JobToken.ofThisThread(Objects.requireNonNull(name, "name"));
     }
 
     /**
-     * Waits up to 30 seconds for running jobs to unlock, unless the client is closed already.
+     * Waits up to 30 seconds for running jobs to unlock, unless the client is already closed.
      * Spring calls this before it closes the client's bean. An interrupt ends the wait, and the
-     * flag stays set.
+     * interrupt flag stays set.
      */
     @Override
     public void close() {

@@ -1,4 +1,4 @@
-/** ShedLock's locks, kept by a raft-lock cluster. */
+/** A ShedLock provider backed by a raft-lock cluster. */
 @NullMarked
 package io.raftlock.shedlock;
 

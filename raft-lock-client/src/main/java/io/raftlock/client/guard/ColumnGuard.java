@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * Protects single rows, each by a fence: a column with the highest token that the row has seen.
- * Works with and without a transaction. Safe for use by several threads.
+ * Protects individual rows, each with a fence: a column with the highest token that the row has
+ * seen. Works with and without a transaction. Safe for use by several threads.
  *
  * <pre>{@code
  * ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
@@ -36,12 +36,13 @@ public final class ColumnGuard {
     private final TokenColumn tokens;
 
     /**
-     * Names are matched like unquoted names in SQL, but may be keywords such as {@code user}.
+     * Creates a guard. Names are matched like unquoted names in SQL, but may be keywords such as
+     * {@code user}.
      *
      * @param table letters, digits and underscores, with or without a schema
      * @param keyColumn the primary key, or another column with unique values
-     * @param tokenColumn for the tokens
-     * @throws IllegalArgumentException if a name is another
+     * @param tokenColumn the column that stores the token
+     * @throws IllegalArgumentException if a name is not valid
      */
     public ColumnGuard(String table, String keyColumn, String tokenColumn) {
         tokens =
@@ -55,16 +56,17 @@ public final class ColumnGuard {
      * Raises the fence of a row to the token, so that no earlier holder of the lock can change the
      * row any more. Call it before reading the row. A holder may call it more than once.
      *
-     * <p>In auto-commit mode the fence is raised at once and for good. In a transaction, the row
-     * stays locked until the transaction ends, and later holders wait for that. A rollback lowers
-     * the fence again: raise it and read anew in the next transaction.
+     * <p>In auto-commit mode the fence is raised immediately and permanently. In a transaction, the
+     * row stays locked until the transaction ends, and later holders wait for that. A rollback
+     * lowers the fence again: raise it and read again in the next transaction.
      *
-     * @param key of the row
-     * @return false if there is no such row. Nothing is protected then: insert the row, and call
-     *     this method again before reading it
+     * @param key the key of the row
+     * @return false if there is no such row. In that case nothing is protected: insert the row, and
+     *     call this method again before reading it
      * @throws StaleTokenException if a later holder has raised the fence or changed the row
-     * @throws SQLException also the database's serialization failure, if the row has changed since
-     *     the transaction took its snapshot: roll back, and repeat the transaction
+     * @throws SQLException if the statement fails, including with a serialization failure when the
+     *     row has changed since the transaction took its snapshot: roll back, and retry the
+     *     transaction
      */
     public boolean raiseFence(Connection connection, FencingToken token, Object key)
             throws SQLException {
@@ -131,14 +133,14 @@ public final class ColumnGuard {
      * the token, raises the fence and writes. If the new values depend on a read, call {@link
      * #raiseFence} before that read.
      *
-     * @param key of the row
+     * @param key the key of the row
      * @param assignments what comes after SET in an UPDATE, such as {@code "balance = ?, name =
-     *     ?"}. It is used as it is, so quote keywords yourself. Never put input of users here, but
+     *     ?"}. It is used as it is, so quote keywords yourself. Never put user input here; pass it
      *     in the values
-     * @param values of the parameters in the assignments
+     * @param values the values of the parameters in the assignments
      * @return false if there is no such row
-     * @throws StaleTokenException if a later holder has raised the fence or changed the row; it
-     *     stays as it is
+     * @throws StaleTokenException if a later holder has raised the fence or changed the row; the
+     *     row is left unchanged
      */
     public boolean update(
             Connection connection,

@@ -26,13 +26,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Pass a holder's reads through the marks as well as its writes. Otherwise an earlier holder can
  * still write between this holder's read and its write, and that update is lost.
  *
- * <p>The marks end with the process. Where several processes serve the requests, or the data
- * outlives them, guard the data in its database.
+ * <p>The marks are lost when the process exits. Where several processes serve the requests, or the
+ * data outlives them, guard the data in its database.
  *
  * <p>The number of marks is limited. When there are too many, the lowest is forgotten, and from
- * then on tokens below it are refused for all unknown names. That never lets a stale token pass,
- * and hits a holder only if that many locks were granted after its own. It needs a new grant then.
- * For the locks of one cluster, as tokens of different clusters cannot be compared.
+ * then on tokens below it are rejected for all unknown names. That never lets a stale token pass,
+ * and affects a current holder only if that many locks were granted after its own. That holder must
+ * then acquire the lock again. Use one instance per cluster, because tokens of different clusters
+ * cannot be compared.
  */
 public final class HighWaterMarks {
     private static final int DEFAULT_LIMIT = 100_000;
@@ -45,13 +46,15 @@ public final class HighWaterMarks {
 
     private long highestForgotten;
 
-    /** Remembers 100,000 locks. */
+    /** Creates an instance that remembers 100,000 locks. */
     public HighWaterMarks() {
         this(DEFAULT_LIMIT);
     }
 
     /**
-     * @param limit number of locks to remember, besides those whose tasks are running
+     * Creates an instance with the given limit.
+     *
+     * @param limit the number of locks to remember, besides those whose tasks are running
      * @throws IllegalArgumentException if it is not positive
      */
     public HighWaterMarks(int limit) {
@@ -62,20 +65,20 @@ public final class HighWaterMarks {
     }
 
     /**
-     * Checks and raises the mark, and nothing more: what the caller writes afterwards may come
-     * after the write of a later holder. {@link #run} prevents that.
+     * Only checks and raises the mark, so a write that the caller makes afterwards may land after
+     * the write of a later holder. {@link #run} prevents that.
      *
-     * @throws StaleTokenException if a higher token has been shown for this lock
+     * @throws StaleTokenException if a higher token has been presented for this lock
      */
     public void check(String lockName, FencingToken token) {
         run(lockName, token, () -> {});
     }
 
     /**
-     * Runs a task if no higher token has been shown for this lock. Tasks of one lock run one after
-     * the other.
+     * Runs a task if no higher token has been presented for this lock. Tasks of one lock run one at
+     * a time.
      *
-     * @throws StaleTokenException if a higher token has been shown; the task does not run
+     * @throws StaleTokenException if a higher token has been presented; the task does not run
      */
     public void run(String lockName, FencingToken token, Runnable task) {
         Objects.requireNonNull(task, "task");
@@ -94,7 +97,7 @@ public final class HighWaterMarks {
      * As {@link #run}, for tasks with a result or a checked exception.
      *
      * @return what the task returns
-     * @throws StaleTokenException if a higher token has been shown; the task does not run
+     * @throws StaleTokenException if a higher token has been presented; the task does not run
      * @throws Exception what the task throws
      */
     public <T extends @Nullable Object> T call(

@@ -3,9 +3,9 @@ package io.raftlock.client.guard;
 import io.raftlock.client.FencingToken;
 
 /**
- * A guard refused a token because a later holder of the lock has been there already: the caller has
- * lost the lock, whether it knows it or not. Nothing was written by the refused call. Roll back the
- * transaction that it was part of; Spring does so for this exception, as it is unchecked.
+ * A guard rejected a token because it has already seen a later holder of the lock: the caller has
+ * lost the lock, whether it knows it or not. Nothing was written by the rejected call. Roll back
+ * the transaction that it was part of; Spring does so for this exception, as it is unchecked.
  */
 public final class StaleTokenException extends RuntimeException {
     private final String resource;
@@ -22,13 +22,14 @@ public final class StaleTokenException extends RuntimeException {
     }
 
     /**
-     * Returns what the token was shown for: the name of the lock, or the table and key of a row.
+     * Returns the resource that the token was presented for: the name of the lock, or the table and
+     * key of a row.
      */
     public String resource() {
         return resource;
     }
 
-    /** Returns the token that was refused. */
+    /** Returns the token that was rejected. */
     public FencingToken token() {
         return token;
     }

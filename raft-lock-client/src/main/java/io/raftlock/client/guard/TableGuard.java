@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Protects all that a transaction writes, by a table with the highest token of each lock. Works
- * with PostgreSQL, MySQL, MariaDB and H2. Safe for use by several threads.
+ * Protects everything that a transaction writes, using a table with the highest token of each lock.
+ * Works with PostgreSQL, MySQL, MariaDB and H2. Safe for use by several threads.
  *
  * <pre>{@code
  * try (LockGrant grant = client.lock("orders/42").acquire()) {
@@ -32,11 +32,11 @@ import java.util.Objects;
  * writes. Until the transaction ends, checks of the same lock wait, so no write of an earlier
  * holder can come after that of a later one. Tokens may be equal: a holder may write often.
  *
- * <p>All isolation levels protect. Above READ COMMITTED, a check that had to wait may end with the
- * database's serialization failure, as any write may: repeat the transaction.
+ * <p>The guard is safe at every isolation level. Above READ COMMITTED, a check that had to wait may
+ * end with the database's serialization failure, as any write may: retry the transaction.
  *
- * <p>The table keeps a row for each lock that was ever checked. Not for semaphores: the guard would
- * refuse all holders but the latest.
+ * <p>The table keeps a row for each lock that was ever checked. Do not use it with semaphores: the
+ * guard would reject all holders but the latest.
  */
 public final class TableGuard {
     private static final String DEFAULT_TABLE = "raft_lock_guard";
@@ -52,9 +52,11 @@ public final class TableGuard {
     }
 
     /**
+     * Uses the given table.
+     *
      * @param table letters, digits and underscores, with or without a schema: {@code
      *     billing.lock_tokens}. It is matched like an unquoted name in SQL, but may be a keyword
-     * @throws IllegalArgumentException if the name is another
+     * @throws IllegalArgumentException if the name is not valid
      */
     public TableGuard(String table) {
         tokens =
@@ -63,8 +65,8 @@ public final class TableGuard {
     }
 
     /**
-     * Creates the table if it is missing; several programs may do so at once. In PostgreSQL this is
-     * part of the transaction, if there is one; the other databases commit.
+     * Creates the table if it is missing; several applications may do so at once. In PostgreSQL
+     * this is part of the transaction, if there is one; the other databases commit.
      */
     public void createTable(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
@@ -98,11 +100,11 @@ public final class TableGuard {
     }
 
     /**
-     * Lets the transaction go on if no later holder of the lock has been here, and keeps later ones
-     * waiting until it ends.
+     * Checks that the guard has seen no later holder of the lock, and blocks later holders until
+     * the transaction ends.
      *
      * @return the token
-     * @throws StaleTokenException if a later holder has been here; roll back
+     * @throws StaleTokenException if the guard has seen a later holder; roll back
      * @throws IllegalStateException if the connection is in auto-commit mode, where the check would
      *     protect no other statement
      */

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * What operators show to change the cluster or to read a backup. The same on all nodes, and never
- * printed.
+ * The secret with which operators can change the cluster or read a backup. It is the same on all
+ * nodes, and never printed.
  */
 public record AdminSecret(String value) {
     private static final int MIN_LENGTH = 8;
@@ -20,7 +20,10 @@ public record AdminSecret(String value) {
         }
     }
 
-    /** Whether the text is the secret. Takes as long for any text of the same length. */
+    /**
+     * Returns whether the text equals the secret. The comparison takes the same time for all texts
+     * of the same length.
+     */
     public boolean matches(String shown) {
         return MessageDigest.isEqual(
                 value.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));

@@ -10,7 +10,7 @@ public final class ConfigException extends RuntimeException {
     private final String problem;
 
     /**
-     * Makes an exception about one key.
+     * Creates an exception about one key.
      *
      * @param key as in the file, with dots between levels, such as {@code session.max-ttl}
      * @param problem what was found, what was expected, and what to do

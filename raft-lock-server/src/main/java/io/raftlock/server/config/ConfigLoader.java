@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads a node's configuration from a YAML file and from environment variables. Where the file is
- * null, the variables alone count.
+ * Reads a node's configuration from a YAML file and from environment variables. If the file is
+ * null, only the variables are used.
  */
 public final class ConfigLoader {
     private final @Nullable Path file;
@@ -56,8 +56,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only the members, for a program that asks the nodes: the variables in other values may
-     * not be set in its environment.
+     * Reads only the members, for a command that contacts the nodes, since variables used in other
+     * values might not be set in its environment.
      *
      * @throws ConfigException if the file cannot be read or its members are wrong
      */
@@ -67,7 +67,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only the secret that operators show to the nodes; empty if the file has none.
+     * Reads only the admin secret; empty if the file has none.
      *
      * @throws ConfigException if the file cannot be read or its secret is wrong
      */
@@ -77,7 +77,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads only what is set for TLS; empty if the file has nothing about it.
+     * Reads only the TLS settings; empty if the file has none.
      *
      * @throws ConfigException if the file cannot be read or these settings are wrong
      */
@@ -97,7 +97,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns all that a node needs.
+     * Returns the node's complete configuration.
      *
      * @throws ConfigException if any value is wrong
      */
@@ -130,7 +130,9 @@ public final class ConfigLoader {
         return variables.warnings(names);
     }
 
-    /** Returns an error that was found later with the variable or the file that its key is from. */
+    /**
+     * Returns an error that was found later, annotated with the variable or file that set its key.
+     */
     public ConfigException withSource(ConfigException wrong) {
         return file == null || variables.sets(wrong.key()) ? wrong.inVariable() : wrong.in(file, 0);
     }

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The configuration of a node as a program gives it: the keys of the file, with dots between
- * levels, such as {@code session.min-ttl} and {@code members[0].id}. Values are taken literally.
+ * The configuration of a node as supplied by an application: the keys of the file, with dots
+ * between levels, such as {@code session.min-ttl} and {@code members[0].id}. Values are taken
+ * literally.
  */
 public final class ConfigOptions {
     private final Map<String, String> options;

@@ -67,7 +67,7 @@ public record HostPort(String host, int port) {
         return WILDCARDS.contains(host);
     }
 
-    /** Whether only programs on the same machine can connect. Resolves the host now. */
+    /** Whether only processes on the same machine can connect. Resolves the host now. */
     public boolean isLoopback() {
         InetAddress address = resolve().getAddress();
         return address != null && address.isLoopbackAddress();

@@ -2,7 +2,7 @@ package io.raftlock.server.config;
 
 import java.util.Locale;
 
-/** How much the process of a node logs. */
+/** The log level of a node's process. */
 public enum LogLevel {
     ERROR,
     WARN,

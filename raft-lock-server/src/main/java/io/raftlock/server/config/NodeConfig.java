@@ -3,8 +3,9 @@ package io.raftlock.server.config;
 import java.util.Optional;
 
 /**
- * The whole configuration of a node: a {@link ServerConfig}, and the settings that came after it.
- * New keys belong here, because a public record cannot gain components without breaking programs.
+ * The whole configuration of a node: a {@link ServerConfig}, and the settings that were added
+ * later. New keys belong here, because a public record cannot gain components without breaking
+ * applications.
  */
 public final class NodeConfig {
     static final String STATE_MIB = "limits.state-mib";
@@ -38,7 +39,7 @@ public final class NodeConfig {
         this.requiresExtendedKeyUsage = requiresExtendedKeyUsage;
     }
 
-    /** Returns that configuration, with the defaults for all other settings. */
+    /** Returns the given configuration, with the defaults for all other settings. */
     public static NodeConfig of(ServerConfig server) {
         return new NodeConfig(server, 0, true, true, RedisConfig.DEFAULT);
     }
@@ -48,7 +49,7 @@ public final class NodeConfig {
         return server;
     }
 
-    /** Returns the heap that the state may take, or the given number if no limit is set. */
+    /** Returns the heap that the state may use, or the given number if no limit is set. */
     public long stateBytesOr(long otherwise) {
         return stateMib == 0 ? otherwise : (long) stateMib << 20;
     }
@@ -58,7 +59,10 @@ public final class NodeConfig {
         return mayBootstrap;
     }
 
-    /** Whether a certificate needs the usage {@code serverAuth} to pass as that of a node. */
+    /**
+     * Whether a certificate needs the usage {@code serverAuth} to be accepted as a node
+     * certificate.
+     */
     public boolean requiresExtendedKeyUsage() {
         return requiresExtendedKeyUsage;
     }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of the Redis port. The leader's limits count, whether or not it has the port.
+ * The settings of the Redis port. The leader's limits apply, whether or not it has the port.
  *
  * @param address where this node serves Redis clients, if at all
- * @param maxTtl the most time that a key may have left
+ * @param maxTtl the maximum remaining lifetime of a key
  * @param allowsNoExpiry whether a key may have no expiry
  */
 public record RedisConfig(Optional<HostPort> address, Duration maxTtl, boolean allowsNoExpiry) {

@@ -1,10 +1,13 @@
 package io.raftlock.server.config;
 
-/** Gives a secret from a file or a variable the meaning that it has in a configuration. */
+/**
+ * Normalizes a secret read from a file or a variable in the same way as a secret in the
+ * configuration.
+ */
 public final class SecretText {
     private SecretText() {}
 
-    /** Returns it without line ends, blanks and invisible characters around it. */
+    /** Returns the secret without surrounding line breaks, spaces and invisible characters. */
     public static String strip(String text) {
         return ValueText.strip(text);
     }

@@ -22,14 +22,15 @@ import java.util.stream.Stream;
  *
  * @param cluster name of the cluster, the same on all nodes
  * @param dataDir as an absolute path
- * @param raftAddress where this node listens to the other members
- * @param clientAddress where this node listens to clients
+ * @param raftAddress where this node listens for the other members
+ * @param clientAddress where this node listens for clients
  * @param adminAddress where this node serves health and metrics over HTTP, if at all
  * @param apiAddress where this node serves the HTTP API and the console, if at all
  * @param apiHosts further names by which callers without TLS may address the API, in lower case
- * @param adminSecret without which nobody can change the cluster or read a backup
- * @param tls on all ports, if at all
- * @param insecure whether it is meant that others can reach this node without TLS
+ * @param adminSecret the secret with which operators can change the cluster or read a backup; users
+ *     with the right to administer do not need it
+ * @param tls the TLS settings for all ports, if any
+ * @param insecure whether this node is deliberately reachable by other machines without TLS
  */
 public record ServerConfig(
         String nodeId,
@@ -82,7 +83,7 @@ public record ServerConfig(
         dataDir = dataDir.toAbsolutePath().normalize();
     }
 
-    /** Makes the configuration of a node without the HTTP API. */
+    /** Creates the configuration of a node without the HTTP API. */
     public ServerConfig(
             String nodeId,
             String cluster,
@@ -118,7 +119,7 @@ public record ServerConfig(
     /** A node of the cluster, with its addresses for other nodes and for clients. */
     public record Member(String id, HostPort raft, HostPort client) {
         /**
-         * Makes a member that an operator has named.
+         * Creates a member from an operator's input.
          *
          * @throws IllegalArgumentException if the id or an address is not valid
          */
@@ -164,8 +165,10 @@ public record ServerConfig(
     /**
      * Bounds on the load of a node.
      *
-     * @param connections of clients; further ones evict a stranger, or are refused
-     * @param outstandingCommands in flight; beyond that clients are told to retry later
+     * @param connections the maximum number of client connections; a further one evicts an
+     *     unauthenticated connection, or is refused
+     * @param outstandingCommands the maximum number of commands in flight; beyond that clients are
+     *     told to retry later
      * @param lowDiskMib free disk space below which the node gives up leadership; 0 for never
      */
     public record Limits(int connections, int outstandingCommands, int lowDiskMib) {
@@ -215,16 +218,16 @@ public record ServerConfig(
     /**
      * TLS on all ports of a node. All files are in PEM.
      *
-     * @param certificate of this node, and then those between it and its authority
-     * @param authority the certificates of those who sign the ones of nodes and clients
+     * @param certificate this node's certificate, followed by any intermediate certificates
+     * @param authority the certificates of the CAs that sign node and client certificates
      */
     public record Tls(Path certificate, Path key, Path authority, Mode mode) {
-        /** Who is served. */
+        /** Which connections are accepted. */
         public enum Mode {
-            /** Only who speaks TLS. */
+            /** Only TLS connections. */
             REQUIRED,
 
-            /** Everybody, while a cluster changes over from no TLS. */
+            /** Connections with and without TLS, while a cluster migrates to TLS. */
             OPTIONAL
         }
     }
@@ -234,7 +237,7 @@ public record ServerConfig(
         return memberOf(nodeId, members);
     }
 
-    /** Whether other machines reach this node, and it is not meant to be open to them. */
+    /** Whether other machines can reach this node, and it is not deliberately open to them. */
     public boolean needsProtection() {
         return !insecure
                 && Stream.of(
@@ -247,8 +250,8 @@ public record ServerConfig(
     }
 
     /**
-     * Returns what is not encrypted, as a sentence without its subject, the node. Empty if only its
-     * own machine reaches the node, or if it is meant.
+     * Describes what is not encrypted, as a sentence whose implied subject is the node. Empty if
+     * only the local machine can reach the node, or if the exposure is deliberate.
      */
     public Optional<String> exposure() {
         return needsProtection() ? unencrypted() : Optional.empty();

@@ -19,8 +19,8 @@ public interface EntryObserver {
      * wait meanwhile, as this runs on the apply thread. If it throws, the node stops, since an
      * audit must have no gaps.
      *
-     * <p>After a restart, the entries since the last snapshot come again. Entries that this node
-     * received as part of a snapshot from the leader never come.
+     * <p>After a restart, the entries since the last snapshot are reported again. Entries that this
+     * node received as part of a snapshot from the leader are never reported.
      *
      * @param index position in the log
      * @param term in which the entry was appended
@@ -34,7 +34,9 @@ public interface EntryObserver {
      */
     default void beforeEntry(long index) {}
 
-    /** Called when an entry has been applied and its answers and notices have been queued. */
+    /**
+     * Called when an entry has been applied and its responses and notifications have been queued.
+     */
     default void afterEntry(long index) {}
 
     /**

@@ -1,11 +1,11 @@
 package io.raftlock.server.raft;
 
-/** Learns when a node cannot continue. */
+/** Is notified when a node cannot continue. */
 @FunctionalInterface
 public interface FatalHandler {
     /**
-     * Called once, on a thread of the engine. It should end the node at once, best with its
-     * process: the node answers nothing any more, and only a restart helps.
+     * Called once, on a thread of the engine. It should stop the node at once, preferably by
+     * exiting the process: the node no longer responds, and only a restart helps.
      */
     void fatal(String what, Throwable cause);
 

@@ -23,11 +23,11 @@ import javax.inject.Named;
 import javax.inject.Singleton;
 
 /**
- * The locks of a raft-lock cluster for Maven Resolver, so that builds on several machines can share
- * one local repository.
+ * Provides Maven Resolver with locks from a raft-lock cluster, so that builds on several machines
+ * can share one local repository.
  *
- * <p>Serves Resolver 1.9 and 2.0, whose interfaces differ. Maven's container resolves the types in
- * the signatures of all methods here, so none may be of a class that one of them lacks.
+ * <p>Supports Resolver 1.9 and 2.0, whose interfaces differ. Maven's container resolves the types
+ * in the signatures of all methods here, so no signature may use a class that either version lacks.
  */
 @Named(RaftLockNamedLockFactory.NAME)
 @Singleton
@@ -43,12 +43,12 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
     private final ThreadLocal<Map<String, Hold>> holds = ThreadLocal.withInitial(HashMap::new);
     private @Nullable RaftLockClient client;
 
-    /** Returns the lock of that name, as Resolver 1.9 asks for it. */
+    /** Returns the lock with the given name. Called by Resolver 1.9. */
     public NamedLock getLock(String name) {
         return new ClusterNamedLock(List.of(name), List.of(name), this::readWriteLock, holds);
     }
 
-    /** Returns the locks of all keys as one, as Resolver 2.0 asks for them. */
+    /** Returns one lock that covers all the keys. Called by Resolver 2.0. */
     @Override
     public NamedLock getLock(Collection<NamedLockKey> keys) {
         return new ClusterNamedLock(

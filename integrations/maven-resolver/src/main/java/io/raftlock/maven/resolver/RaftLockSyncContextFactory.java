@@ -14,9 +14,9 @@ import javax.inject.Named;
 import javax.inject.Singleton;
 
 /**
- * Selects {@link RaftLockNamedLockFactory} for all builds that name the nodes of a cluster. Where
- * {@code .mvn/extensions.xml} loads this jar, {@code aether.syncContext.named.factory} cannot do
- * it: Maven already reads that property when it resolves the extension, and fails.
+ * Selects {@link RaftLockNamedLockFactory} for all builds that configure cluster endpoints. When
+ * {@code .mvn/extensions.xml} loads this jar, {@code aether.syncContext.named.factory} cannot
+ * select it: Maven already reads that property when it resolves the extension, and fails.
  */
 @Named(RaftLockNamedLockFactory.NAME)
 @Singleton
@@ -28,7 +28,9 @@ public final class RaftLockSyncContextFactory implements SyncContextFactory {
     private final Map<String, SyncContextFactory> factories;
 
     /**
-     * @param factories of Maven and of extensions, by name
+     * Creates the factory.
+     *
+     * @param factories the factories of Maven and its extensions, by name
      */
     @Inject
     public RaftLockSyncContextFactory(Map<String, SyncContextFactory> factories) {

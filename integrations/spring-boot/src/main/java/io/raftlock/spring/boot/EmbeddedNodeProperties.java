@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings of the node inside this program.
+ * Settings of the node inside this application.
  *
  * @param nodeId Which of the members this instance is. Without it, no node is started.
  * @param cluster Name of the cluster.
- * @param dataDir Directory of this node alone, which has to be there again after a restart.
+ * @param dataDir This node's own data directory, which must survive restarts.
  * @param members All nodes of the cluster, the same for all instances.
  * @param options Other keys of a node's configuration file, such as "[session.min-ttl]".
  */

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * A {@link Locked} method did not run, because its lock was not acquired in time. If the cluster
- * did not answer, the cause is a {@link ClusterUnavailableException}.
+ * did not respond, the cause is a {@link ClusterUnavailableException}.
  */
 public final class LockNotAcquiredException extends RuntimeException {
     private final String lockName;

@@ -9,8 +9,9 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * Calls guards with the name and token of the {@link Locked} method that runs on this thread, on
- * the connection of the current transaction. Of nested methods, the innermost counts.
+ * Calls guards with the name and token of the {@link Locked} method that is running on this thread,
+ * on the connection of the current transaction. If locked methods are nested, the innermost one is
+ * used.
  *
  * <p>All methods throw {@link io.raftlock.client.guard.StaleTokenException} if a later holder has
  * passed the guard, {@link io.raftlock.client.LockLostException} if the lock is known to be lost,
@@ -20,7 +21,7 @@ public final class LockedGuards {
     private LockedGuards() {}
 
     /**
-     * Calls {@link ColumnGuard#raiseFence}. Do so before the first read of the row.
+     * Calls {@link ColumnGuard#raiseFence}. Call this before the first read of the row.
      *
      * @return false if there is no such row
      */
@@ -45,7 +46,9 @@ public final class LockedGuards {
                 jdbc, connection -> guard.update(connection, token, key, assignments, values));
     }
 
-    /** Checks the lock, or each lock of a set, with the guard. Do so first in the transaction. */
+    /**
+     * Checks the lock, or each lock of a set, with the guard. Call this first in the transaction.
+     */
     public static void check(JdbcOperations jdbc, TableGuard guard) {
         HeldLock lock = exclusiveLock();
         FencingToken token = lock.token();

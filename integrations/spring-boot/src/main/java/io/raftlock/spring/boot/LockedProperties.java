@@ -12,10 +12,10 @@ import java.time.Duration;
  * Settings of methods with {@link Locked}.
  *
  * @param maxWait How long a method waits for its lock if its annotation has neither maxWait nor
- *     skipIfTaken. Default: as long as it takes.
+ *     skipIfTaken. Default: no limit.
  * @param freshPersistenceContext Whether a locked method gets a JPA persistence context of its own,
  *     so that it does not see entities that were read before the lock was acquired.
- * @param order Order of the advice that takes the lock. Default: inside of retries, and outside of
+ * @param order Order of the advice that acquires the lock. Default: inside retries, and outside
  *     transactions and caches.
  */
 @ConfigurationProperties(LockedProperties.PREFIX)

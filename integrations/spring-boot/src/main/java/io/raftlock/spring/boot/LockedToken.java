@@ -4,17 +4,17 @@ import io.raftlock.client.FencingToken;
 
 import org.jspecify.annotations.Nullable;
 
-/** The fencing token of the {@link Locked} method that runs on this thread. */
+/** The fencing token of the {@link Locked} method that is running on this thread. */
 public final class LockedToken {
     private static final ThreadLocal<@Nullable HeldLock> CURRENT = new ThreadLocal<>();
 
     private LockedToken() {}
 
     /**
-     * Returns the token; of several methods that call each other, that of the innermost.
+     * Returns the token. If locked methods are nested, this is the token of the innermost one.
      *
-     * @throws IllegalStateException if no such method runs on this thread
-     * @throws io.raftlock.client.LockLostException if the lock was lost meanwhile
+     * @throws IllegalStateException if no such method is running on this thread
+     * @throws io.raftlock.client.LockLostException if the lock has been lost
      */
     public static FencingToken current() {
         return currentLock().token();

@@ -3,16 +3,16 @@ package io.raftlock.spring.boot;
 import io.raftlock.client.RaftLockClient;
 
 /**
- * Changes the builder of the client after all {@code raft-lock} properties have been applied to it.
- * For beans, in their order.
+ * Customizes the client's builder after all {@code raft-lock} properties have been applied to it.
+ * Beans of this type are applied in order.
  */
 @FunctionalInterface
 public interface RaftLockClientBuilderCustomizer {
 
     /**
-     * Changes the builder.
+     * Customizes the builder.
      *
-     * @param builder of the client
+     * @param builder the client's builder
      */
     void customize(RaftLockClient.Builder builder);
 }

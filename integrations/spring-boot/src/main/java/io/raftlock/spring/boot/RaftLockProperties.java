@@ -21,19 +21,20 @@ import java.util.stream.Stream;
  * Settings of the client.
  *
  * @param endpoints Client addresses of the nodes, each "host:port". One reachable node is enough;
- *     the client learns the others from it.
- * @param sessionTtl How long the cluster keeps the locks of this program when it does not hear from
- *     it.
- * @param requestTimeout How long calls that do not wait for a lock look for the cluster.
- * @param clientName Name of this program in the logs of the nodes and for anyone who asks for the
- *     holder of a lock. Default: spring.application.name.
- * @param whenUnavailable What acquires do while the cluster does not answer.
- * @param cacheFor How long a released lock stays with this program, which then takes it again
- *     without a request. Zero turns that off.
- * @param localHandOff How threads of this program pass cached locks to each other.
+ *     the client discovers the others from it.
+ * @param sessionTtl How long the cluster keeps the locks of this application when it does not hear
+ *     from it.
+ * @param requestTimeout How long calls that do not wait for a lock keep trying to reach the
+ *     cluster.
+ * @param clientName Name of this application in the logs of the nodes and for anyone who looks up
+ *     the holder of a lock. Default: spring.application.name.
+ * @param whenUnavailable What acquires do while the cluster is unavailable.
+ * @param cacheFor How long a released lock stays cached in this application, which can then acquire
+ *     it again without a request. Zero disables caching.
+ * @param localHandOff How threads of this application pass cached locks to each other.
  * @param asyncRelease Whether releases return without waiting for the cluster.
  * @param tls How connections are encrypted.
- * @param credentials As which user of the cluster this program asks.
+ * @param credentials The cluster user that this application authenticates as.
  */
 @ConfigurationProperties("raft-lock")
 record RaftLockProperties(
@@ -51,9 +52,10 @@ record RaftLockProperties(
     /**
      * Limits of local hand-off, which needs raft-lock.cache-for.
      *
-     * @param maxTurns How often a lock is passed on within this program while another one waits for
-     *     it. Zero turns local hand-off off.
-     * @param maxTime For how long it is. Required with max-turns.
+     * @param maxTurns How many times a lock may be passed on within this application while another
+     *     one is waiting for it. Zero turns local hand-off off.
+     * @param maxTime For how long a lock may be passed on while another application is waiting for
+     *     it. Required with max-turns.
      */
     record LocalHandOff(@Nullable Integer maxTurns, @Nullable Duration maxTime) {
 
@@ -91,15 +93,15 @@ record RaftLockProperties(
     }
 
     /**
-     * Settings of TLS. Files that change are read again.
+     * Settings of TLS. Files that change are reloaded.
      *
      * @param enabled Whether to use TLS. Default: true if one of the files is set.
-     * @param authority PEM file with the authorities to trust. Default: those in the store, or else
-     *     those of the JVM.
-     * @param certificate PEM file with the certificate of this program, whose common name is its
-     *     user.
+     * @param authority PEM file with the CA certificates to trust. Default: those in the store, or
+     *     else those of the JVM.
+     * @param certificate PEM file with the certificate of this application, whose common name is
+     *     its user name.
      * @param key PEM file with the private key of the certificate.
-     * @param store PKCS 12 file with authorities, a key with its certificate, or both.
+     * @param store PKCS 12 file with CA certificates, a key with its certificate, or both.
      * @param storePassword Password of the store.
      */
     record Tls(
@@ -147,7 +149,7 @@ record RaftLockProperties(
      * A user of the cluster.
      *
      * @param user Name of the user.
-     * @param secret Secret of the user, as "raft-lock users add" has printed it.
+     * @param secret Secret of the user, as printed by "raft-lock users add".
      */
     record Login(@Nullable String user, @Nullable String secret) {
 

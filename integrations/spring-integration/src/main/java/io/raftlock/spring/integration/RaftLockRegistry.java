@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A lock registry whose locks exclude all programs that use the same raft-lock cluster:
+ * A lock registry whose locks are shared by all applications that use the same raft-lock cluster:
  *
  * <pre>{@code
  * @Bean
@@ -21,8 +21,8 @@ import java.util.Objects;
  *
  * <p>The locks are those of {@link RaftLockClient#lock}: owned by the thread, reentrant, fair, and
  * held until they are released or the client's session is lost. The client keeps its session alive
- * by itself, so a lock without a time to live need not be renewed. A thread is told of a loss by
- * {@link io.raftlock.client.LockLostException}.
+ * by itself, so a lock without a time to live need not be renewed. The loss of a lock is reported
+ * to its thread by a {@link io.raftlock.client.LockLostException}.
  */
 public final class RaftLockRegistry
         implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
@@ -34,17 +34,17 @@ public final class RaftLockRegistry
     private final RaftLockClient client;
     private final String prefix;
 
-    /** Makes a registry in which the key of a lock is its name in the cluster. */
+    /** Creates a registry in which the key of a lock is its name in the cluster. */
     public RaftLockRegistry(RaftLockClient client) {
         this(client, "");
     }
 
     /**
-     * Makes a registry whose locks are apart from those of others.
+     * Creates a registry whose locks are separate from those of other registries.
      *
-     * @param client stays open
-     * @param prefix precedes each key in the lock's name; ends with a separator, as in {@code
-     *     "billing/"}
+     * @param client the client, which the registry does not close
+     * @param prefix prepended to each key to form the lock name; should end with a separator, as in
+     *     {@code "billing/"}
      */
     public RaftLockRegistry(RaftLockClient client, String prefix) {
         this.client = Objects.requireNonNull(client, "client");
@@ -52,21 +52,24 @@ public final class RaftLockRegistry
     }
 
     /**
-     * Sets whether locks fail as those of Spring's own registries do. After a loss, {@code unlock}
-     * then throws {@link java.util.ConcurrentModificationException} and {@code renewLock} {@link
-     * IllegalStateException}. An acquire that fails, or whose time runs out while the cluster does
-     * not answer, throws {@link org.springframework.dao.CannotAcquireLockException}. The client's
-     * exception is the cause. Default: false. Set it before the first lock is obtained.
+     * Sets whether locks throw the same exceptions as those of Spring's own registries. After a
+     * loss, {@code unlock} then throws {@link java.util.ConcurrentModificationException} and {@code
+     * renewLock} {@link IllegalStateException}. An acquire that fails, or times out while the
+     * cluster is unavailable, throws {@link org.springframework.dao.CannotAcquireLockException}.
+     * The client's exception is the cause. Default: false. Set it before the first lock is
+     * obtained.
      */
     public void setTranslateExceptions(boolean translate) {
         exceptions.setEnabled(translate);
     }
 
     /**
-     * Returns the lock with that key: the same instance for as long as it is in use. Sends nothing.
+     * Returns the lock with the given key: the same instance for as long as it is in use. Does not
+     * contact the cluster.
      *
-     * @param lockKey a text; with the prefix, at most 512 bytes of UTF-8 without control characters
-     * @throws IllegalArgumentException if the key is not a text
+     * @param lockKey a string; with the prefix, at most 512 bytes of UTF-8 without control
+     *     characters
+     * @throws IllegalArgumentException if the key is not a string
      * @throws io.raftlock.client.LockRefusedException if a lock cannot have that name
      */
     @Override
@@ -84,8 +87,8 @@ public final class RaftLockRegistry
     }
 
     /**
-     * Gives a lock that was acquired with a time to live none from now on, as if it had been
-     * acquired by {@link DistributedLock#lock()}.
+     * Removes the time to live of a lock, as if it had been acquired by {@link
+     * DistributedLock#lock()}.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws io.raftlock.client.LockLostException if it held the lock and lost it
@@ -96,7 +99,7 @@ public final class RaftLockRegistry
     }
 
     /**
-     * Sets the time to live of a lock from now on, whatever it was before.
+     * Sets the time to live of a lock, counted from now, replacing any earlier one.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws io.raftlock.client.LockLostException if it held the lock and lost it
@@ -106,7 +109,7 @@ public final class RaftLockRegistry
         exceptions.renew(() -> lock(lockKey).extend(ttl));
     }
 
-    /** Does nothing: a lock that nobody uses takes no memory. */
+    /** Does nothing, because unused locks occupy no memory. */
     @Override
     public void expireUnusedOlderThan(long age) {}
 }

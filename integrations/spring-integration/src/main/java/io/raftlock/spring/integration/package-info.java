@@ -1,4 +1,4 @@
-/** Spring Integration's locks, kept by a raft-lock cluster. */
+/** A Spring Integration lock registry backed by a raft-lock cluster. */
 @NullMarked
 package io.raftlock.spring.integration;
 
