@@ -43,7 +43,8 @@ final class NodeEndpoints {
     /** Says no more than the status does, since pages of any site can read it. */
     private CompletableFuture<ObjectNode> health() {
         if (!node.gateway().leadership().isServing(config.nodeId())) {
-            throw new ApiError(ApiError.Code.NO_LEADER, "this node knows of no leader: use another node");
+            throw new ApiError(
+                    ApiError.Code.NO_LEADER, "this node knows of no leader: use another node");
         }
         return CompletableFuture.completedFuture(Replies.object().put("healthy", true));
     }

@@ -315,7 +315,7 @@ public final class MemberRegistry implements Introductions {
         return known == null
                 ? "node %s was removed from the cluster: stop it".formatted(id)
                 : ("node %s has returned with a different disk, and has lost what it acknowledged:"
-                                + " restore its data directory, or replace it (docs/operations.md, \"A"
+                                + " restore its data directory, or replace it (docs/runbook.md, \"A"
                                 + " disk is lost\")")
                         .formatted(id);
     }

@@ -42,7 +42,7 @@ public final class StartErrors {
                                 + " without its data it would endanger locks that are held. If"
                                 + " \"data-dir\" is wrong or a disk is not mounted, correct that; if the"
                                 + " disk is lost, run \"raft-lock members replace %s\" and start the node"
-                                + " again (docs/operations.md, \"A disk is lost\")")
+                                + " again (docs/runbook.md, \"A disk is lost\")")
                         .formatted(
                                 settings.nodeId(),
                                 settings.storage().directory(),

@@ -25,7 +25,7 @@ public final class DataDirectory implements AutoCloseable {
     /** What an operator has to do if a part is damaged, but not the vote. */
     public static final String REBUILD =
             "keep it as it is, and rebuild the node from the leader's snapshot, as described in"
-                    + " docs/operations.md under \"Rebuild a node\"";
+                    + " docs/runbook.md under \"Rebuild a node\"";
 
     private static final String FORMAT = "format=1";
     private static final String LOCK = "lock";

@@ -36,7 +36,7 @@ public final class VoteStorage implements RaftMetaStorage {
     private static final String DO_NOT_RESTART =
             ": restore nothing and do not start it again, as it could cause a second leader to be"
                     + " elected; the cluster continues while a majority of its members is alive"
-                    + " (see \"a machine is lost for good\" in docs/operations.md)";
+                    + " (see \"A machine is lost for good\" in docs/runbook.md)";
 
     private static final String REPAIR =
             "check that the user that runs the node has write access to it and that its disk"

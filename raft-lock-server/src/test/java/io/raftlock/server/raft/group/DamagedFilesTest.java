@@ -125,7 +125,7 @@ class DamagedFilesTest {
         }
     }
 
-    /** Follows "Rebuild a node" in docs/operations.md. */
+    /** Follows "Rebuild a node" in docs/runbook.md. */
     private static void rebuild(TestGroup group, SessionId session, String down) throws Exception {
         acquireMany(group, session, 2_000);
         String leader = group.leaderId();
