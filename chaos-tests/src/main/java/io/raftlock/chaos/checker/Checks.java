@@ -34,7 +34,9 @@ public final class Checks {
                     new CachedTakeCheck(),
                     new RecallCheck(),
                     new HandOffCheck(),
-                    new AsyncReleaseCheck());
+                    new AsyncReleaseCheck(),
+                    new KeyEffectCheck(),
+                    new KeyReplyCheck());
 
     private Checks() {}
 }

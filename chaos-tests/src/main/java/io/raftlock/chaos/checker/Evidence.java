@@ -1,8 +1,10 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Returned;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.ledger.KeyChange;
 import io.raftlock.chaos.ledger.Ledger;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.NumberedCommand;
@@ -11,6 +13,7 @@ import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,11 @@ public final class Evidence {
     /** The holds by whoever got them, since several holds of a shared lock can have one token. */
     private final Map<Holder, LoggedHold> byHolder = new HashMap<>();
 
+    private final Map<KeyCommand, List<KeyChange>> keyChanges = new HashMap<>();
+
+    /** Identifies a Redis command, since a key is set, extended and deleted by one call each. */
+    private record KeyCommand(KeyChange.Kind kind, String lock, long value) {}
+
     /**
      * A hold as its actor knows it.
      *
@@ -48,6 +56,10 @@ public final class Evidence {
         this.ledger = ledger;
         this.settings = settings;
         history.operations().stream().filter(Operation::isAcquire).forEach(this::findHolds);
+        for (KeyChange change : ledger.keyChanges()) {
+            KeyCommand command = new KeyCommand(change.kind(), change.lock(), change.value());
+            keyChanges.computeIfAbsent(command, any -> new ArrayList<>(1)).add(change);
+        }
     }
 
     private void findHolds(Operation call) {
@@ -115,6 +127,21 @@ public final class Evidence {
         return request.session() == held.session()
                 && request.command().request() instanceof Request.Release release
                 && release.owner() == held.claim().lock().owner();
+    }
+
+    /**
+     * Returns the effects of a Redis command that changes a key. A correct cluster has at most one.
+     */
+    List<KeyChange> changesOf(Operation call) {
+        KeyChange.Kind ofKey =
+                call.action() == Action.EXTEND_KEY
+                        ? KeyChange.Kind.EXTENDED
+                        : KeyChange.Kind.DELETED;
+        KeyCommand command =
+                call.setsKey()
+                        ? new KeyCommand(KeyChange.Kind.SET, call.lock(), call.call())
+                        : new KeyCommand(ofKey, call.lock(), call.invoked().token());
+        return keyChanges.getOrDefault(command, List.of());
     }
 
     /** Returns the call that got a hold, or null if the history does not have it. */

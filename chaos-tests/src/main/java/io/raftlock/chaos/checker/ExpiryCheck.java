@@ -78,7 +78,7 @@ final class ExpiryCheck extends Check {
             clocks = new UnreliableClocks(evidence);
             List<Placed> placed = LogPositions.of(evidence);
             times = new PositionTimes(placed);
-            placed.forEach(this::remember);
+            placed.stream().filter(each -> !each.call().isOfRedis()).forEach(this::remember);
         }
 
         /** Keeps the call of each session that began last. */

@@ -59,6 +59,11 @@ final class LogPositions {
             if (saysTaken(call) && call.action() != Action.TIMED_LOCK) {
                 placeRefusal(call, ErrorCode.NOT_AVAILABLE);
             }
+        } else if (call.changesKey()) {
+            evidence.changesOf(call)
+                    .forEach(
+                            change ->
+                                    placed.add(new Placed(call, change.position(), settled(call))));
         } else if (saysNotHeld(call)) {
             placeRefusal(call, ErrorCode.NOT_HOLDER);
         } else if (call.isRelease()) {

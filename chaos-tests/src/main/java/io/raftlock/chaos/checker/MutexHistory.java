@@ -7,6 +7,7 @@ import io.raftlock.chaos.history.Event.Returned;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.EndReason;
+import io.raftlock.chaos.ledger.KeyChange;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.protocol.ErrorCode;
 
@@ -43,6 +44,7 @@ final class MutexHistory {
         MutexHistory mutex = new MutexHistory(evidence);
         calls.stream().filter(Operation::isAcquire).forEach(mutex::acquire);
         mutex.releases(calls);
+        calls.stream().filter(Operation::changesKey).forEach(mutex::keyCommand);
         evidence.ledger().holds().getOrDefault(lock, List.of()).forEach(mutex::ends);
         return mutex.ops;
     }
@@ -58,6 +60,21 @@ final class MutexHistory {
         if (call.action() == Action.TRY_LOCK
                 && LogPositions.saysTaken(call)
                 && LogPositions.refusal(call, ErrorCode.NOT_AVAILABLE, evidence) != null) {
+            add(MutexOp.Kind.BUSY, call, 0, call.returnedNanos());
+        }
+    }
+
+    /** Most Redis replies have no token, so the log supplies it. */
+    private void keyCommand(Operation call) {
+        for (KeyChange change : evidence.changesOf(call)) {
+            if (call.setsKey()) {
+                add(MutexOp.Kind.ACQUIRE, call, change.token(), history.settledNanos(call));
+            } else if (call.action() == Action.DELETE_KEY && call.isOk()) {
+                releaseTried.add(change.token());
+                add(MutexOp.Kind.RELEASE, call, change.token(), call.returnedNanos());
+            }
+        }
+        if (call.setsKey() && call.isDeclined()) {
             add(MutexOp.Kind.BUSY, call, 0, call.returnedNanos());
         }
     }

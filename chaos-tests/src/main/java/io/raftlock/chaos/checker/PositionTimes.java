@@ -2,7 +2,9 @@ package io.raftlock.chaos.checker;
 
 import io.raftlock.chaos.checker.LogPositions.Placed;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Bounds the times at which positions of the log were applied. The log has no timestamps of the
@@ -11,6 +13,7 @@ import java.util.List;
 final class PositionTimes {
     private final long[] positions;
     private final long[] earliestReturn;
+    private final long[] latestBegin;
 
     /** Reads all calls with a position, in order of position. */
     PositionTimes(List<Placed> inOrder) {
@@ -23,6 +26,8 @@ final class PositionTimes {
             positions[i] = placed.position();
             earliestReturn[i] = Math.min(earliestReturn[i + 1], placed.settledNanos());
         }
+        latestBegin = inOrder.stream().mapToLong(placed -> placed.call().invokedNanos()).toArray();
+        Arrays.parallelPrefix(latestBegin, Math::max);
     }
 
     /**
@@ -30,16 +35,33 @@ final class PositionTimes {
      * later position was answered.
      */
     long appliedByNanos(long position) {
+        return earliestReturn[first(i -> positions[i] > position)];
+    }
+
+    /** Returns the highest position whose call had returned by that time, or 0. */
+    long lastKnownAt(long nanos) {
+        int next = first(i -> earliestReturn[i] >= nanos);
+        return next == 0 ? 0 : positions[next - 1];
+    }
+
+    /** Returns the lowest position whose call began after that time, or {@code Long.MAX_VALUE}. */
+    long firstAskedAfter(long nanos) {
+        int found = first(i -> latestBegin[i] > nanos);
+        return found == positions.length ? Long.MAX_VALUE : positions[found];
+    }
+
+    /** Returns the first index with a property that all later ones have too, or else the length. */
+    private int first(IntPredicate property) {
         int from = 0;
         int to = positions.length;
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (positions[middle] > position) {
+            if (property.test(middle)) {
                 to = middle;
             } else {
                 from = middle + 1;
             }
         }
-        return earliestReturn[from];
+        return from;
     }
 }

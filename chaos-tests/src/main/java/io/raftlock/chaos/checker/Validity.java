@@ -2,11 +2,13 @@ package io.raftlock.chaos.checker;
 
 import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event.Action;
+import io.raftlock.chaos.history.Event.ClientStarted;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.ledger.KeyContention;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -21,6 +23,8 @@ import java.util.TreeSet;
  * @param reasons reasons why not, or empty
  */
 public record Validity(List<String> reasons) {
+    private static final String REDIS_WORKLOAD = "REDIS_KEYS";
+
     public Validity {
         reasons = List.copyOf(reasons);
     }
@@ -35,6 +39,7 @@ public record Validity(List<String> reasons) {
         evidence.history().problems().forEach(problem -> reasons.add("recorder: " + problem));
         checkProgress(evidence.history(), reasons);
         checkCache(evidence, reasons);
+        checkKeys(evidence, reasons);
         checkProofs(evidence, reasons);
         checkLeaders(evidence, reasons);
         checkLedger(evidence, reasons);
@@ -91,6 +96,19 @@ public record Validity(List<String> reasons) {
         if (calls.stream().anyMatch(call -> call.action() == Action.HAND_OFF_LOCK)
                 && new HandOffCheck().run(evidence).examined() == 0) {
             reasons.add("no lock was handed off while another client waited");
+        }
+    }
+
+    private static void checkKeys(Evidence evidence, List<String> reasons) {
+        boolean hasRedis =
+                evidence.history()
+                        .all(ClientStarted.class)
+                        .anyMatch(started -> started.workload().equals(REDIS_WORKLOAD));
+        KeyContention contention = evidence.ledger().keyContention();
+        if (hasRedis && evidence.ledger().keyChanges().isEmpty()) {
+            reasons.add("no Redis key was set");
+        } else if (hasRedis && (contention.redisBlocked() == 0 || contention.javaBlocked() == 0)) {
+            reasons.add("Redis clients and Java clients did not block each other");
         }
     }
 

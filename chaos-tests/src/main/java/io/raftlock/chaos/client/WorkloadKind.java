@@ -34,6 +34,8 @@ public enum WorkloadKind {
     RETRIES,
     /** Is idle for longer than a TTL, and then makes a burst of calls. */
     IDLE,
+    /** Locks over the Redis port, on the names of {@link #FENCED_MUTEX}. */
+    REDIS_KEYS,
     /** Acquires and releases each lock once, at the end of a run. */
     SWEEP
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param locks number of locks
  * @param actors number of threads
  * @param sessions number of sessions, for workloads with many of them
- * @param ttlMillis of its sessions
+ * @param ttlMillis of its sessions, or of its Redis keys
  * @param holdMillis longest duration of a normal hold
  * @param longHoldsPerThousand share of holds that last up to two TTLs
  * @param acquiresPerSecond limit for each actor
@@ -64,6 +64,7 @@ public record WorkloadSpec(
             case HOLDER_READS -> usual(kind, "read", 3, 2, 1, ttlMillis, 0);
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);
+            case REDIS_KEYS -> usual(kind, "mutex", 3, 3, 1, ttlMillis, 0);
             case SWEEP -> throw new IllegalArgumentException("a sweep needs the locks of others");
         };
     }

@@ -64,7 +64,19 @@ public sealed interface Event {
         /** Sets the number of permits of a semaphore. */
         RESIZE,
         /** Retries a request under the same number, at any node. */
-        RETRY
+        RETRY,
+        /** Sets a key over the Redis port if its name is free. The value is the id of the call. */
+        SET_KEY,
+        /** The same, but waits in the lock's queue with a limit, and returns the token. */
+        ACQUIRE_KEY,
+        /** Extends a key if it has a certain value. */
+        EXTEND_KEY,
+        /** Deletes a key if it has a certain value. */
+        DELETE_KEY,
+        /** Reads the value of a key. */
+        GET_KEY,
+        /** Reads the token of a key if it has a certain value. */
+        GET_TOKEN
     }
 
     /** The results of calls. */
@@ -89,7 +101,7 @@ public sealed interface Event {
      * @param actor number of the client's thread, which makes one call at a time
      * @param lock the names of a set are separated by {@link #BETWEEN_NAMES}
      * @param token of the hold to release, reenter, detach or take up; the new number of permits of
-     *     a RESIZE; else 0
+     *     a RESIZE; the value that a Redis command compares; else 0
      */
     record Invoked(
             long atNanos,
@@ -104,13 +116,20 @@ public sealed interface Event {
     /**
      * A call has returned.
      *
-     * @param token that was granted; what remains of the count after a COUNT_DOWN; or 0
+     * @param token that was granted; what remains of the count after a COUNT_DOWN; the value that a
+     *     GET_KEY read; or 0
      * @param detail description for reports
      */
     record Returned(long atNanos, long call, Result result, long token, String detail)
             implements Event {
         /** Detail of a call whose client was closed before it returned. */
         public static final String CLOSED = "closed";
+
+        /** Detail of a Redis command whose condition was not met. */
+        public static final String DECLINED = "nil or 0";
+
+        /** What a GET_KEY reads if the name is held, and is not a key. */
+        public static final long OTHER_HOLDER = -1;
     }
 
     /**

@@ -104,9 +104,35 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
                     COUNT_DOWN,
                     AWAIT,
                     RESIZE,
-                    RETRY ->
+                    RETRY,
+                    SET_KEY,
+                    ACQUIRE_KEY,
+                    EXTEND_KEY,
+                    DELETE_KEY,
+                    GET_KEY,
+                    GET_TOKEN ->
                     false;
         };
+    }
+
+    /** Whether the call is a Redis command that may set a key. */
+    public boolean setsKey() {
+        return action() == Action.SET_KEY || action() == Action.ACQUIRE_KEY;
+    }
+
+    /** Whether the call is a Redis command that may set, extend or delete a key. */
+    public boolean changesKey() {
+        return setsKey() || action() == Action.EXTEND_KEY || action() == Action.DELETE_KEY;
+    }
+
+    /** Whether the call is a Redis command. */
+    public boolean isOfRedis() {
+        return changesKey() || action() == Action.GET_KEY || action() == Action.GET_TOKEN;
+    }
+
+    /** Whether the call is a Redis command whose condition was not met. */
+    public boolean isDeclined() {
+        return result() == Result.FAIL && detail().equals(Returned.DECLINED);
     }
 
     /** Whether the call returned a new hold, from the cluster or from the cache. */

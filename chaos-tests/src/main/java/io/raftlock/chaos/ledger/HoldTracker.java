@@ -248,6 +248,32 @@ final class HoldTracker {
         }
     }
 
+    /** Takes a hold from its session and gives it to a call. Returns false if there is none. */
+    boolean becameKey(LockName lock, long session, long token, long call, long position) {
+        List<LoggedHold> open = holding.getOrDefault(lock.value(), List.of());
+        for (int i = 0; i < open.size(); i++) {
+            LoggedHold held = open.get(i);
+            if (held.token() == token
+                    && held.session() == session
+                    && claims(session).remove(held.number()) != null) {
+                detachedAt.put(held.claim(), position);
+                open.set(i, held.ofCall(call));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Sets the end of a hold that has no session. */
+    void reserve(LockName lock, long token, long endMillis) {
+        reservations.put(lock.value(), token, endMillis);
+    }
+
+    boolean isReserved(LockName lock, long token) {
+        Reservation reservation = reservations.of(lock.value());
+        return reservation != null && reservation.token() == token;
+    }
+
     /** Ends the reservation of a lock if its time is over. */
     void expireReservation(LockName lock, long position) {
         Reservation reservation = reservations.of(lock.value());

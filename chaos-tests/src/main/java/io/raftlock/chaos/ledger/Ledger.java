@@ -37,6 +37,8 @@ public final class Ledger {
     private final Map<Claim, Long> detachedAt;
     private final long format6At;
     private final CachedHolds cached;
+    private final List<KeyChange> keyChanges;
+    private final KeyContention keyContention;
     private final long records;
 
     private final Map<String, List<LoggedHold>> holdsByLock = new TreeMap<>();
@@ -61,6 +63,8 @@ public final class Ledger {
         this.records = records;
         clock = replay.clock();
         cached = replay.cached();
+        keyChanges = replay.keys().changes();
+        keyContention = replay.keys().contention();
         digests = replay.digests();
         sessions = replay.sessions();
         anomalies = replay.holds().anomalies();
@@ -282,6 +286,15 @@ public final class Ledger {
     /** Returns the holds of a call. A correct cluster grants at most one. */
     public List<LoggedHold> holdsOf(long call) {
         return holdsByCall.getOrDefault(call, List.of());
+    }
+
+    /** Returns the changes of Redis keys, in the order of the log. */
+    public List<KeyChange> keyChanges() {
+        return keyChanges;
+    }
+
+    public KeyContention keyContention() {
+        return keyContention;
     }
 
     /** Returns the waits for each lock, in the order in which they began. */

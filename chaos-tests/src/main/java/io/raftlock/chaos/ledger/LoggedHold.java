@@ -32,6 +32,10 @@ public record LoggedHold(
         return session() == 0;
     }
 
+    LoggedHold ofCall(long id) {
+        return new LoggedHold(claim, id, token, granted, ended, how);
+    }
+
     LoggedHold endedAt(long position, EndReason end) {
         return new LoggedHold(claim, call, token, granted, position, end);
     }

@@ -41,6 +41,7 @@ final class Replay {
     private final Map<Long, String> digests = new HashMap<>();
     private final HoldTracker holds = new HoldTracker();
     private final StoredTracker stored = new StoredTracker(holds);
+    private final KeyTracker keys = new KeyTracker(holds);
     private final Map<Long, SessionLife> sessions = new LinkedHashMap<>();
     private final Map<NumberOf, NumberedCommand> requests = new LinkedHashMap<>();
     private final ClockHistory clock = new ClockHistory();
@@ -138,7 +139,8 @@ final class Replay {
                     RESIZE_WITH_LIFETIME,
                     COUNT_DOWN,
                     COUNT_DOWN_WITH_LIFETIME,
-                    DELETE ->
+                    DELETE,
+                    TRANSACT ->
                     numbered(position, (Command.Numbered) command, outcome, notices);
             case EXPIRE_HOLD -> {
                 if (outcome instanceof Outcome.Done) {
@@ -156,8 +158,7 @@ final class Replay {
                     holds.endReservation(name, position, EndReason.DELETED);
                 }
             }
-            case TRANSACT, SET_KEY_LIMITS ->
-                    throw new IllegalArgumentException("the runs do not use the Redis port");
+
             case STAMP -> stored.expireAll(position);
             case RAISE_FORMAT ->
                     holds.formatRaised(((Command.RaiseFormat) command).format(), position);
@@ -170,6 +171,7 @@ final class Replay {
                     FORCE_RELEASE_OF_SESSION,
                     SET_QUOTA,
                     SET_QUOTA_OF_STORED,
+                    SET_KEY_LIMITS,
                     MALFORMED -> {}
         }
     }
@@ -229,7 +231,8 @@ final class Replay {
                 && (command.request() instanceof Request.Acquire
                         || command.request() instanceof Request.ResizeWithLifetime
                         || command.request() instanceof Request.CountDownWithLifetime
-                        || command.request() instanceof Request.Delete)
+                        || command.request() instanceof Request.Delete
+                        || command.request() instanceof Request.Transact)
                 && !(outcome instanceof Outcome.Refused refused
                         && EARLY_REFUSALS.contains(refused.code()));
     }
@@ -285,6 +288,10 @@ final class Replay {
                 Claim claim = new Claim(takeUp.session(), takeUp.number(), takeUp.lock());
                 holds.takenUp(claim, takeUp.token(), granted.token(), position);
             }
+        } else if (command.request() instanceof Request.Transact transact) {
+            if (outcome instanceof Outcome.Transacted transacted) {
+                keys.transacted(transact, transacted.result(), position);
+            }
         } else if (outcome instanceof Outcome.Cancelled) {
             long number = ((Request.CancelAcquire) command.request()).acquireNumber();
             holds.cancelled(session, number, position);
@@ -293,6 +300,9 @@ final class Replay {
 
     private void acquired(long position, Claim claim, Outcome outcome) {
         stored.claimed(claim.name(), position);
+        if (!(outcome instanceof Outcome.Granted)) {
+            keys.blocked(claim);
+        }
         if (outcome instanceof Outcome.Granted granted) {
             holds.granted(claim, granted.token(), position);
         } else if (outcome instanceof Outcome.Queued queued) {
@@ -312,6 +322,10 @@ final class Replay {
 
     CachedHolds cached() {
         return cached;
+    }
+
+    KeyTracker keys() {
+        return keys;
     }
 
     HoldTracker holds() {

@@ -28,6 +28,10 @@ final class Reservations {
         return byLock.get(lock);
     }
 
+    void put(String lock, long token, long endMillis) {
+        byLock.put(lock, new Reservation(token, endMillis, 0));
+    }
+
     void remove(String lock) {
         byLock.remove(lock);
     }

@@ -26,7 +26,8 @@ public final class LoopbackNetwork implements Network {
                             Ability.DELAY,
                             Ability.THROTTLE));
 
-    private static final List<Integer> PORTS = List.of(RAFT_PORT, CLIENT_PORT, ADMIN_PORT);
+    private static final List<Integer> PORTS =
+            List.of(RAFT_PORT, CLIENT_PORT, ADMIN_PORT, REDIS_PORT);
     private static final int NETS = 254;
     private static final int TRIES = 20;
 

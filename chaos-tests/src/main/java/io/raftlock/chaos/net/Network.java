@@ -14,6 +14,7 @@ public interface Network extends AutoCloseable {
     int CLIENT_PORT = 9100;
 
     int ADMIN_PORT = 9200;
+    int REDIS_PORT = 9300;
 
     /** A kind of thing that a network may be unable to do. */
     enum Ability {

@@ -13,7 +13,8 @@ import java.util.List;
  * @param journals absolute path of the folder for journals
  * @param snapshotInterval in whole seconds
  * @param snapshotMargin number of entries between snapshots at least
- * @param hasOperator whether members can be changed, which old builds do not support
+ * @param more further lines of the configuration, only for what the run needs, since old builds
+ *     reject keys that they do not know
  */
 public record NodeSettings(
         Path folder,
@@ -21,14 +22,18 @@ public record NodeSettings(
         Path journals,
         Duration snapshotInterval,
         int snapshotMargin,
-        boolean hasOperator) {
+        List<String> more) {
     /** What the harness shows to change the members. */
-    static final String ADMIN_SECRET = "secret-of-the-harness";
+    public static final String ADMIN_SECRET = "secret-of-the-harness";
+
+    public NodeSettings {
+        more = List.copyOf(more);
+    }
 
     /** Returns settings with the data in the node's folder, and the default for snapshots. */
     public static NodeSettings in(Path folder, Path journals) {
         return new NodeSettings(
-                folder, folder.resolve("data"), journals, Duration.ofMinutes(5), 1_000, false);
+                folder, folder.resolve("data"), journals, Duration.ofMinutes(5), 1_000, List.of());
     }
 
     /** Returns the configuration file. */
@@ -55,9 +60,7 @@ public record NodeSettings(
         lines.add("snapshot:");
         lines.add("  interval: %ds".formatted(snapshotInterval.toSeconds()));
         lines.add("  margin: %d".formatted(snapshotMargin));
-        if (hasOperator) {
-            lines.add("admin-secret: " + ADMIN_SECRET);
-        }
+        lines.addAll(more);
         return lines;
     }
 }

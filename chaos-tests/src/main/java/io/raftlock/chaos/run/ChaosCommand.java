@@ -267,16 +267,21 @@ public final class ChaosCommand implements Callable<Integer> {
         long next = seed == null ? anySeed() : seed;
         int runs = 0;
         int passed = 0;
+        Totals totals = Totals.NONE;
         while (System.nanoTime() - end < 0) {
             runs++;
             out.printf("soak: run %d, seed %d%n", runs, next);
             RunOptions options = options(draw(machine, layout, next), layout);
             ChaosRun.Result result = run(options, machine);
             if (result.verdict() == Verdict.FAILED) {
+                out.printf(
+                        "soak: run %d failed; the %d that passed before it %s%n",
+                        runs, passed, totals);
                 return FAILED;
             }
             if (result.verdict() == Verdict.PASSED) {
                 passed++;
+                totals = totals.plus(result.totals());
                 RunFolders.thin(options.folder());
             }
             next++;
@@ -284,6 +289,7 @@ public final class ChaosCommand implements Callable<Integer> {
         out.printf(
                 "soak: %d runs, none failed, %d passed, %d prove nothing%n",
                 runs, passed, runs - passed);
+        out.printf("soak: the runs that passed %s%n", totals);
         return passed > 0 ? 0 : INVALID;
     }
 
@@ -307,14 +313,16 @@ public final class ChaosCommand implements Callable<Integer> {
             require(!kinds.isEmpty(), "this machine can do none of " + only);
         }
         long millis = Duration.ofMinutes(minutes).toMillis();
+        List<String> clients =
+                server == null ? Clients.draw(from) : Clients.drawForOtherBuild(from);
         if (resets) {
             require(
                     kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
                     "--resets needs a kind of fault that only ends connections, but there are "
                             + kinds);
-            return Schedules.drawResets(from, nodes, Clients.draw(from), kinds, millis);
+            return Schedules.drawResets(from, nodes, clients, kinds, millis);
         }
-        return Schedules.draw(from, nodes, Clients.draw(from), kinds, millis);
+        return Schedules.draw(from, nodes, clients, kinds, millis);
     }
 
     private RunOptions options(Schedule chosen, Layout layout) {

@@ -59,7 +59,11 @@ public final class ChaosRun {
      * @param summary the reasons for the verdict, in a few lines
      */
     public record Result(
-            Verdict verdict, Set<Integer> broken, List<Step> suspects, String summary) {
+            Verdict verdict,
+            Set<Integer> broken,
+            List<Step> suspects,
+            String summary,
+            Totals totals) {
         public Result {
             suspects = List.copyOf(suspects);
         }
@@ -155,6 +159,7 @@ public final class ChaosRun {
         RunHistory history = outcome.evidence().history();
         Path report = options.folder().resolve(Report.FILE);
         Report.write(report, outcome.evidence(), judgement, facts(outcome));
+        Totals totals = Totals.of(outcome.evidence());
         Set<Integer> broken = new TreeSet<>();
         judgement.violations().forEach(each -> broken.add(each.invariant()));
         return new Result(
@@ -163,7 +168,10 @@ public final class ChaosRun {
                 begun(history, firstNanos(judgement)),
                 Summary.of(judgement, broken, history.stalls(), report)
                         + "\n  "
-                        + Disruptions.of(history));
+                        + Disruptions.of(history)
+                        + "\n  "
+                        + totals,
+                totals);
     }
 
     private static long firstNanos(Judgement judgement) {

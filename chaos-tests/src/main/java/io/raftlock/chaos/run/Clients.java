@@ -2,6 +2,7 @@ package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.client.WorkloadKind;
 import io.raftlock.chaos.client.WorkloadSpec;
+import io.raftlock.chaos.schedule.Schedule;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ final class Clients {
                     WorkloadKind.FENCED_MUTEX,
                     WorkloadKind.FENCED_MUTEX,
                     WorkloadKind.FENCED_STORE,
-                    WorkloadKind.FENCED_STORE);
+                    WorkloadKind.FENCED_STORE,
+                    WorkloadKind.REDIS_KEYS);
 
     private static final int OTHERS = 3;
 
@@ -38,13 +40,27 @@ final class Clients {
         return drawn;
     }
 
+    /** Draws the programs of a run with nodes of another build, which may have no Redis port. */
+    static List<String> drawForOtherBuild(long seed) {
+        return draw(seed).stream().filter(name -> !isOfRedis(name)).toList();
+    }
+
+    /** Returns how many programs of a run use the Redis port. */
+    static long countOfRedis(Schedule schedule) {
+        return schedule.clients().stream().filter(Clients::isOfRedis).count();
+    }
+
+    private static boolean isOfRedis(String name) {
+        return name.equals(WorkloadKind.REDIS_KEYS.name());
+    }
+
     /** Returns the settings of a workload by its name. */
     static WorkloadSpec spec(String name) {
         WorkloadKind kind = WorkloadKind.valueOf(name);
         return WorkloadSpec.of(
                 kind,
                 switch (kind) {
-                    case SESSIONS, IDLE -> SHORT_TTL_MILLIS;
+                    case SESSIONS, IDLE, REDIS_KEYS -> SHORT_TTL_MILLIS;
                     case FENCED_MUTEX,
                             FENCED_STORE,
                             REENTRANT,

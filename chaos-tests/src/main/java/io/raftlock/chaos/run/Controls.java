@@ -74,7 +74,17 @@ final class Controls {
                     new Control(
                             "control-hand-off",
                             "A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE",
-                            List.of(22)));
+                            List.of(22)),
+                    new Control("control-keys", "ANY_VALUE_MATCHES_A_KEY", List.of(26, 27)),
+                    new Control("control-keys", "A_KEY_EXPIRES_EARLY", List.of(11)),
+                    new Control(
+                            "control-redis-retries",
+                            "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
+                            List.of(26)),
+                    new Control(
+                            "control-redis-outage",
+                            "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
+                            List.of(26)));
 
     private Controls() {}
 

@@ -34,6 +34,13 @@ final class Driver {
     private static final Duration STOP_BOUND = Duration.ofSeconds(15);
     private static final Duration SWEEP_BOUND = Duration.ofSeconds(30);
     private static final Duration GRACE = Duration.ofSeconds(20);
+
+    /** After so long without a command, a node closes its session for a Redis client. */
+    private static final Duration REDIS_IDLE = Duration.ofSeconds(30);
+
+    /** Runs with a shorter schedule do not wait for that. */
+    private static final Duration LONG_SCHEDULE = Duration.ofMinutes(2);
+
     private static final int MAX_LOAD_PER_PROCESSOR = 6;
 
     private final RunProcesses processes;
@@ -152,10 +159,13 @@ final class Driver {
     }
 
     private void awaitEmpty() {
+        long ofRedis = Clients.countOfRedis(schedule) * schedule.nodes();
+        boolean awaitsRedis = ofRedis > 0 && schedule.lengthMillis() >= LONG_SCHEDULE.toMillis();
+        Duration bound = GRACE.plusMillis(2 * Clients.longestTtlMillis());
         until(
                 "no node has sessions, holds or waits",
-                GRACE.plusMillis(2 * Clients.longestTtlMillis()),
-                this::isEmpty);
+                awaitsRedis ? bound.plus(REDIS_IDLE) : bound,
+                () -> isEmpty(awaitsRedis ? 0 : ofRedis));
     }
 
     /** Checks with a new client that every lock is free. */
@@ -170,14 +180,14 @@ final class Driver {
         awaitEmpty();
     }
 
-    private boolean isEmpty() {
+    private boolean isEmpty(long idleSessions) {
         return processes.nodes().keySet().stream()
                 .allMatch(
                         node ->
                                 processes
                                         .watcher()
                                         .latest(node)
-                                        .filter(seen -> seen.sessions() == 0)
+                                        .filter(seen -> seen.sessions() <= idleSessions)
                                         .filter(seen -> seen.holds() + seen.waiters() == 0)
                                         .isPresent());
     }

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,8 +142,7 @@ final class RunProcesses implements AutoCloseable {
                                 folder.resolve("journals"),
                                 SNAPSHOT_INTERVAL,
                                 SNAPSHOT_MARGIN,
-                                schedule.steps().stream()
-                                        .anyMatch(step -> step.kind().changesMembers())),
+                                configuration(name, schedule)),
                         program.with(apply.variables())
                                 .with(
                                         Shim.environment(
@@ -161,6 +161,18 @@ final class RunProcesses implements AutoCloseable {
                         testBed.disk(name),
                         Optional.of(node.data()),
                         Optional.of(apply)));
+    }
+
+    private List<String> configuration(String node, Schedule schedule) {
+        List<String> lines = new ArrayList<>();
+        if (schedule.steps().stream().anyMatch(step -> step.kind().changesMembers())) {
+            lines.add("admin-secret: " + NodeSettings.ADMIN_SECRET);
+        }
+        if (Clients.countOfRedis(schedule) > 0) {
+            String address = testBed.network().host(node).address();
+            lines.add("redis-address: %s:%d".formatted(address, Network.REDIS_PORT));
+        }
+        return lines;
     }
 
     private void addClient(

@@ -37,6 +37,30 @@ public final class Sabotage {
                             new SourceChange(
                                     "lock/StoredCommands",
                                     List.of("setPermits(at, name, resize.permits(), false);", ""))),
+                    "ANY_VALUE_MATCHES_A_KEY",
+                    List.of(
+                            new SourceChange(
+                                    "lock/KeyCommands",
+                                    "test.value().equals(valueOf(key))",
+                                    "true")),
+                    "A_KEY_EXPIRES_EARLY",
+                    List.of(
+                            new SourceChange(
+                                    "lock/KeyCommands",
+                                    "claims.clockMillis() + change.millis()",
+                                    "claims.clockMillis() + change.millis() / 2")),
+                    "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
+                    List.of(
+                            new SourceChange(
+                                    "redis/Upstream",
+                                    "retry(call, NO_LEADER);",
+                                    "unanswered.remove(call.number); call.number = 0; retry(call, NO_LEADER);")),
+                    "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
+                    List.of(
+                            new SourceChange(
+                                    "redis/Upstream",
+                                    "isUnknown ? new UnknownOutcome() : why",
+                                    "why")),
                     "WIPED_NODES_VOTE_AGAIN",
                     List.of(
                             new SourceChange(

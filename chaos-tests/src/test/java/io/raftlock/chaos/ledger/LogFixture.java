@@ -3,6 +3,7 @@ package io.raftlock.chaos.ledger;
 import io.raftlock.chaos.ledger.JournalSource.Recorded;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -165,6 +166,10 @@ public final class LogFixture {
     public Outcome release(SessionId session, String lock, long owner, long token) {
         return append(
                 new Request.Release(session, ++lastNumber, 0, new LockName(lock), owner, token));
+    }
+
+    public Outcome transact(SessionId session, KeyTransaction transaction) {
+        return append(new Request.Transact(session, ++lastNumber, 0, transaction));
     }
 
     public Outcome cancel(SessionId session, long acquire) {

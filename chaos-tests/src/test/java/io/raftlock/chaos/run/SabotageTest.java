@@ -66,7 +66,10 @@ class SabotageTest {
 
     @Test
     void clientsThatCompeteAreInEveryRunAndTheOthersInSome() {
-        assertThat(Clients.draw(1)).startsWith("FENCED_MUTEX", "FENCED_MUTEX").hasSize(7);
+        assertThat(Clients.draw(1))
+                .startsWith("FENCED_MUTEX", "FENCED_MUTEX")
+                .contains("REDIS_KEYS")
+                .hasSize(8);
         List<String> drawn =
                 java.util.stream.LongStream.range(0, 50)
                         .boxed()

@@ -25,7 +25,7 @@ class SmokeTest {
 
     private static ChaosRun.Result result(Verdict verdict, Integer... broken) {
         return new ChaosRun.Result(
-                verdict, Set.of(broken), List.of(), verdict + " " + List.of(broken));
+                verdict, Set.of(broken), List.of(), verdict + " " + List.of(broken), Totals.NONE);
     }
 
     private Trial trial(ChaosRun.Result... results) throws IOException {

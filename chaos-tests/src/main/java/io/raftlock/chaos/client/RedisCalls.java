@@ -1,0 +1,123 @@
+package io.raftlock.chaos.client;
+
+import io.raftlock.chaos.client.RespConnection.Reply;
+import io.raftlock.chaos.history.Event.Action;
+import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.chaos.history.Event.Returned;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * Sends an actor's commands to the Redis port of any node, and reports each as a call. It never
+ * sends a command twice. Owned by the actor.
+ */
+final class RedisCalls {
+
+    private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final String OTHER_HOLDER = "raft-lock:held-by-another-client";
+
+    private final Actor actor;
+    private final Nodes nodes;
+    private @Nullable RespConnection connection;
+
+    /**
+     * What became of a command.
+     *
+     * @param number the token or the value in the reply, or 0
+     * @param atNanos when it returned, on the clock of the history
+     */
+    record Answer(long call, Result result, long number, long atNanos) {
+        boolean isOk() {
+            return result == Result.OK;
+        }
+    }
+
+    RedisCalls(Actor actor, Nodes nodes) {
+        this.actor = actor;
+        this.nodes = nodes;
+    }
+
+    /** Connects to a random node if there is no connection. Returns whether there is one now. */
+    boolean connect() {
+        if (connection == null) {
+            try {
+                connection = nodes.connectToRedisPort(nodes.any(actor.random()));
+            } catch (IOException unreachable) {
+                actor.gate().rest(RECONNECT_NANOS);
+            }
+        }
+        return connection != null;
+    }
+
+    void disconnect() {
+        if (connection != null) {
+            connection.close();
+        }
+        connection = null;
+    }
+
+    /**
+     * Sends a command and reports it.
+     *
+     * @param value that the command compares, or 0
+     * @param command makes the words from the id of the call
+     */
+    Answer call(Action action, String key, long value, LongFunction<List<String>> command) {
+        boolean unused = connect();
+        long call = actor.calls().invoked(actor.number(), action, key, value);
+        if (connection == null) {
+            return returned(call, Result.FAIL, 0, "no connection");
+        }
+        try {
+            return answer(call, action, connection.call(command.apply(call)));
+        } catch (IOException unknown) {
+            disconnect();
+            return returned(call, Result.INFO, 0, unknown.getClass().getSimpleName());
+        }
+    }
+
+    private Answer answer(long call, Action action, Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            disconnect();
+            return returned(call, Result.FAIL, 0, failure.message());
+        }
+        if (action == Action.GET_KEY) {
+            return returned(call, Result.OK, valueIn(reply), "");
+        }
+        if (reply instanceof Reply.Nil || reply.equals(new Reply.Int(0))) {
+            return returned(call, Result.FAIL, 0, Returned.DECLINED);
+        }
+        return returned(call, Result.OK, tokenIn(action, reply), "");
+    }
+
+    private static long valueIn(Reply reply) {
+        if (reply instanceof Reply.Nil) {
+            return 0;
+        }
+        String text = ((Reply.Text) reply).text();
+        return text.equals(OTHER_HOLDER) ? Returned.OTHER_HOLDER : Long.parseLong(text);
+    }
+
+    private static long tokenIn(Action action, Reply reply) {
+        if (action == Action.ACQUIRE_KEY) {
+            return ((Reply.Int) ((Reply.Array) reply).elements().get(0)).value();
+        }
+        if (action == Action.GET_TOKEN) {
+            return ((Reply.Int) reply).value();
+        }
+        if (!reply.equals(new Reply.Text("OK")) && !reply.equals(new Reply.Int(1))) {
+            throw new IllegalStateException("%s got the reply %s".formatted(action, reply));
+        }
+        return 0;
+    }
+
+    private Answer returned(long call, Result result, long number, String detail) {
+        long atNanos = actor.calls().returned(call, result, number, detail);
+        return new Answer(call, result, number, atNanos);
+    }
+}

@@ -1,0 +1,167 @@
+package io.raftlock.chaos.ledger;
+
+import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyTransaction.Action;
+import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.server.lock.Claim;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks the keys of the Redis port during a replay. It keeps its own values and expiries, and
+ * reports each result of the state machine that they do not explain.
+ */
+final class KeyTracker {
+
+    private record Key(Bytes value, long token, long endMillis) {}
+
+    private final HoldTracker holds;
+    private final Map<LockName, Key> lastKeys = new HashMap<>();
+    private final List<KeyChange> changes = new ArrayList<>();
+    private long redisBlocked;
+    private long javaBlocked;
+
+    KeyTracker(HoldTracker holds) {
+        this.holds = holds;
+    }
+
+    /** Notes a transaction, after the holds that had expired under its names have ended. */
+    void transacted(Request.Transact request, KeyResult result, long position) {
+        KeyTransaction transaction = request.transaction();
+        for (int index = 0; index < transaction.tests().size(); index++) {
+            KeyTransaction.Test test = transaction.tests().get(index);
+            LockName name = transaction.keys().get(test.key());
+            boolean said = (result.trueTests() >> index & 1) != 0;
+            if (said != isTrue(test, name)) {
+                holds.anomaly(
+                        "the test %s of key %s was %s at %d, which the earlier log contradicts"
+                                .formatted(test.check(), name.value(), said, position));
+            }
+        }
+        for (KeyTransaction.Step step : transaction.steps()) {
+            Change change = step.change();
+            LockName name = transaction.keys().get(change.key());
+            if (step.guard().admits(result.trueTests())) {
+                make(request, name, change, result.keys().get(change.key()).token(), position);
+            } else if (change.action() == Action.TAKE && isHeldByJava(name)) {
+                redisBlocked++;
+            }
+        }
+    }
+
+    /** Notes an acquire that was not granted at once. */
+    void blocked(Claim claim) {
+        if (isOfJava(claim) && keyOf(claim.name()) != null) {
+            javaBlocked++;
+        }
+    }
+
+    private boolean isHeldByJava(LockName name) {
+        Claim oldest = holds.oldestClaim(name);
+        return keyOf(name) == null && oldest != null && isOfJava(oldest);
+    }
+
+    /** A node that waits for a Redis client does not know the id of the call. */
+    private static boolean isOfJava(Claim claim) {
+        return NumberedCommand.callOf(claim.lock().metadata()) != 0;
+    }
+
+    private @Nullable Key keyOf(LockName name) {
+        Key last = lastKeys.get(name);
+        return last != null && holds.isReserved(name, last.token) ? last : null;
+    }
+
+    private boolean isTrue(KeyTransaction.Test test, LockName name) {
+        Key key = keyOf(name);
+        return switch (test.check()) {
+            case EXISTS -> holds.oldestClaim(name) != null;
+            case IS_KEY -> key != null;
+            case VALUE_IS -> key != null && key.value.equals(test.value());
+            case VALUE_STARTS_WITH -> key != null && key.value.startsWith(test.value());
+            case TTL_BELOW -> key != null && key.endMillis - holds.clockMillis() < test.millis();
+        };
+    }
+
+    private void make(
+            Request.Transact request, LockName name, Change change, long token, long position) {
+        long endMillis = holds.clockMillis() + change.millis();
+        switch (change.action()) {
+            case TAKE -> take(request, name, new Key(change.value(), token, endMillis), position);
+            case ADOPT -> set(request, name, new Key(change.value(), token, endMillis), position);
+            case REPLACE, EXPIRE, PROLONG, DELETE -> change(name, change, position);
+        }
+    }
+
+    private void take(Request.Transact request, LockName name, Key key, long position) {
+        Claim ahead = holds.oldestClaim(name);
+        if (ahead != null) {
+            holds.anomaly(
+                    "key %s was set at %d ahead of %s".formatted(name.value(), position, ahead));
+        }
+        LockRequest lock = new LockRequest(name, request.number(), 0, "");
+        holds.granted(new Claim(request.session(), request.number(), lock), key.token, position);
+        set(request, name, key, position);
+    }
+
+    private void set(Request.Transact request, LockName name, Key key, long position) {
+        if (holds.becameKey(name, request.session().value(), key.token, idOf(key), position)) {
+            keep(name, key, KeyChange.Kind.SET, position);
+        } else {
+            holds.anomaly(
+                    "key %s got token %d at %d, which its session does not hold"
+                            .formatted(name.value(), key.token, position));
+        }
+    }
+
+    private void change(LockName name, Change change, long position) {
+        Key key = keyOf(name);
+        if (key == null) {
+            holds.anomaly(
+                    "%s changed %s at %d, which is not a key"
+                            .formatted(change.action(), name.value(), position));
+        } else if (change.action() == Action.DELETE) {
+            holds.endReservation(name, position, EndReason.RELEASED);
+            note(name, key, KeyChange.Kind.DELETED, position);
+        } else if (change.action() == Action.REPLACE && !change.value().equals(key.value)) {
+            throw new IllegalArgumentException("no workload changes the value of a key");
+        } else {
+            long from = change.action() == Action.PROLONG ? key.endMillis : holds.clockMillis();
+            Key extended = new Key(key.value, key.token, from + change.millis());
+            keep(name, extended, KeyChange.Kind.EXTENDED, position);
+        }
+    }
+
+    private void keep(LockName name, Key key, KeyChange.Kind kind, long position) {
+        lastKeys.put(name, key);
+        holds.reserve(name, key.token, key.endMillis);
+        note(name, key, kind, position);
+    }
+
+    private void note(LockName name, Key key, KeyChange.Kind kind, long position) {
+        changes.add(new KeyChange(position, kind, name.value(), idOf(key), key.token));
+    }
+
+    private static long idOf(Key key) {
+        return NumberedCommand.callOf(new String(key.value.toArray(), StandardCharsets.UTF_8));
+    }
+
+    /** Returns all changes in the order of the log. */
+    List<KeyChange> changes() {
+        return List.copyOf(changes);
+    }
+
+    KeyContention contention() {
+        return new KeyContention(redisBlocked, javaBlocked);
+    }
+}

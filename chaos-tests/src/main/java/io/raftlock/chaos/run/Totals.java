@@ -1,0 +1,98 @@
+package io.raftlock.chaos.run;
+
+import io.raftlock.chaos.checker.Evidence;
+import io.raftlock.chaos.history.Event.Phase;
+import io.raftlock.chaos.history.FaultInterval;
+import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.ledger.KeyContention;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * How much one run or several have tested.
+ *
+ * @param time from the start of the nodes to their stop
+ * @param faultTime the part of it in which faults were injected
+ * @param faults numbers of the faults with a proven effect, by their kind
+ * @param counts numbers of calls and events, by what they count
+ */
+public record Totals(
+        Duration time, Duration faultTime, Map<String, Long> faults, Map<String, Long> counts) {
+
+    static final Totals NONE = new Totals(Duration.ZERO, Duration.ZERO, Map.of(), Map.of());
+
+    public Totals {
+        faults = Collections.unmodifiableMap(new TreeMap<>(faults));
+        counts = Collections.unmodifiableMap(new LinkedHashMap<>(counts));
+    }
+
+    static Totals of(Evidence evidence) {
+        RunHistory history = evidence.history();
+        long endNanos = history.endNanos();
+        return new Totals(
+                Duration.ofNanos(endNanos - history.beganNanos(Phase.START).orElse(endNanos)),
+                Duration.ofNanos(
+                        history.beganNanos(Phase.RECOVERY).orElse(endNanos)
+                                - history.beganNanos(Phase.FAULTS).orElse(endNanos)),
+                history.faults().stream()
+                        .filter(fault -> !fault.proof().isEmpty())
+                        .collect(Collectors.groupingBy(FaultInterval::kind, Collectors.counting())),
+                counts(evidence));
+    }
+
+    private static Map<String, Long> counts(Evidence evidence) {
+        RunHistory history = evidence.history();
+        KeyContention contention = evidence.ledger().keyContention();
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put("operations", (long) history.operations().size());
+        counts.put("log entries", evidence.ledger().entries());
+        counts.put(
+                "Redis commands",
+                history.operations().stream().filter(Operation::isOfRedis).count());
+        counts.put("Redis acquires blocked by a Java client", contention.redisBlocked());
+        counts.put("Java acquires blocked by a key", contention.javaBlocked());
+        return counts;
+    }
+
+    Totals plus(Totals other) {
+        return new Totals(
+                time.plus(other.time),
+                faultTime.plus(other.faultTime),
+                sum(faults, other.faults),
+                sum(counts, other.counts));
+    }
+
+    private static Map<String, Long> sum(Map<String, Long> one, Map<String, Long> other) {
+        Map<String, Long> sum = new LinkedHashMap<>(one);
+        other.forEach((what, count) -> sum.merge(what, count, Long::sum));
+        return sum;
+    }
+
+    @Override
+    public String toString() {
+        return "ran for %s, %s of it with faults\n  %,d faults with a proven effect: %s\n  checked: %s"
+                .formatted(
+                        text(time),
+                        text(faultTime),
+                        faults.values().stream().mapToLong(Long::longValue).sum(),
+                        text(faults),
+                        text(counts));
+    }
+
+    private static String text(Duration time) {
+        return "%d:%02d:%02d".formatted(time.toHours(), time.toMinutesPart(), time.toSecondsPart());
+    }
+
+    private static String text(Map<String, Long> numbers) {
+        return numbers.entrySet().stream()
+                .filter(each -> each.getValue() > 0)
+                .map(each -> "%,d %s".formatted(each.getValue(), each.getKey()))
+                .collect(Collectors.joining(", "));
+    }
+}
