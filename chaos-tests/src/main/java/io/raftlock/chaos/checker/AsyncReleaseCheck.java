@@ -59,7 +59,9 @@ final class AsyncReleaseCheck extends Check {
                 continue;
             }
             findings.examined();
-            if (LogPositions.saysTaken(call) && last.first().position() < release.hold.ended()) {
+            if (LogPositions.saysTaken(call)
+                    && !call.isOverQuota()
+                    && last.first().position() < release.hold.ended()) {
                 findings.add(
                         "%s failed because of the %s, although %s had returned"
                                 .formatted(call, release.hold, release.call),

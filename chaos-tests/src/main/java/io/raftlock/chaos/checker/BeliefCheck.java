@@ -1,7 +1,6 @@
 package io.raftlock.chaos.checker;
 
 import io.raftlock.chaos.history.Operation;
-import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.Sharing;
 import io.raftlock.server.lock.Claim;
@@ -52,11 +51,11 @@ final class BeliefCheck extends Check {
     }
 
     private static List<Belief> beliefs(List<Operation> calls, Evidence evidence) {
-        RunHistory history = evidence.history();
+
         List<Belief> beliefs = new ArrayList<>();
         for (Operation call : calls) {
             // If the first answer to a request was lost, the hold belongs to its retry.
-            OptionalLong until = history.confirmedUntil(call);
+            OptionalLong until = Leases.reliedOnUntil(call, evidence);
             if (until.isPresent()) {
                 beliefs.add(
                         new Belief(

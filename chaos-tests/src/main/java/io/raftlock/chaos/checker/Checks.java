@@ -36,7 +36,9 @@ public final class Checks {
                     new HandOffCheck(),
                     new AsyncReleaseCheck(),
                     new KeyEffectCheck(),
-                    new KeyReplyCheck());
+                    new KeyReplyCheck(),
+                    new ForcedReleaseCheck(),
+                    new QuotaCheck());
 
     private Checks() {}
 }

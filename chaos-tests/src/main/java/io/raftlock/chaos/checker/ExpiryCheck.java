@@ -150,13 +150,15 @@ final class ExpiryCheck extends Check {
 
         void hold(LoggedHold held) {
             boolean ranOut =
-                    held.how() == EndReason.SESSION_EXPIRED || held.how() == EndReason.MAX_HOLD;
+                    held.how() == EndReason.SESSION_EXPIRED
+                            || held.how() == EndReason.MAX_HOLD
+                            || held.how() == EndReason.FORCED;
             Operation call = evidence.callOf(held);
             if (!ranOut || call == null) {
                 return;
             }
             findings.examined();
-            OptionalLong until = evidence.history().confirmedUntil(call);
+            OptionalLong until = Leases.reliedOnUntil(call, evidence);
             long endedBy = times.appliedByNanos(held.ended());
             if (until.isPresent()
                     && until.getAsLong() > endedBy

@@ -35,6 +35,7 @@ final class KeyEffectCheck extends Check {
             }
         }
         evidence.ledger().keyChanges().stream()
+                .filter(change -> change.kind() != KeyChange.Kind.REVOKED)
                 .filter(change -> !explained.contains(change))
                 .forEach(change -> findings.add("no command asked for " + change));
     }

@@ -88,6 +88,8 @@ final class KeyReplyCheck extends Check {
         for (KeyChange change : ledger.keyChanges()) {
             if (change.kind() == KeyChange.Kind.SET && change.lock().equals(lock)) {
                 states.put(change.position(), new State(change.value(), change.token()));
+            } else if (change.kind() == KeyChange.Kind.REVOKED && change.lock().equals(lock)) {
+                states.put(change.position(), State.OF_ANOTHER_CLIENT);
             }
         }
         return states;

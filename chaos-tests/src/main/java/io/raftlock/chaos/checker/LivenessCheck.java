@@ -62,7 +62,7 @@ public final class LivenessCheck extends Check {
 
     private static long[] okAnswers(RunHistory history) {
         return history.operations().stream()
-                .filter(call -> call.isOk() && !call.mayBeLocal())
+                .filter(call -> call.isOk() && !call.mayBeLocal() && !call.isOfOperator())
                 .mapToLong(Operation::returnedNanos)
                 .sorted()
                 .toArray();

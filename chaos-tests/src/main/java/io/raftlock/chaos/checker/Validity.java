@@ -9,6 +9,7 @@ import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.KeyContention;
+import io.raftlock.chaos.ledger.LoggedForce;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
  */
 public record Validity(List<String> reasons) {
     private static final String REDIS_WORKLOAD = "REDIS_KEYS";
+    private static final String OPERATOR_WORKLOAD = "OPERATOR";
 
     public Validity {
         reasons = List.copyOf(reasons);
@@ -40,6 +42,7 @@ public record Validity(List<String> reasons) {
         checkProgress(evidence.history(), reasons);
         checkCache(evidence, reasons);
         checkKeys(evidence, reasons);
+        checkOperator(evidence, reasons);
         checkProofs(evidence, reasons);
         checkLeaders(evidence, reasons);
         checkLedger(evidence, reasons);
@@ -100,16 +103,35 @@ public record Validity(List<String> reasons) {
     }
 
     private static void checkKeys(Evidence evidence, List<String> reasons) {
-        boolean hasRedis =
-                evidence.history()
-                        .all(ClientStarted.class)
-                        .anyMatch(started -> started.workload().equals(REDIS_WORKLOAD));
+        boolean hasRedis = hasWorkload(REDIS_WORKLOAD, evidence);
         KeyContention contention = evidence.ledger().keyContention();
         if (hasRedis && evidence.ledger().keyChanges().isEmpty()) {
             reasons.add("no Redis key was set");
         } else if (hasRedis && (contention.redisBlocked() == 0 || contention.javaBlocked() == 0)) {
             reasons.add("Redis clients and Java clients did not block each other");
         }
+    }
+
+    private static void checkOperator(Evidence evidence, List<String> reasons) {
+        if (!hasWorkload(OPERATOR_WORKLOAD, evidence)) {
+            return;
+        }
+        List<LoggedForce> forces = evidence.ledger().forces();
+        if (forces.stream().noneMatch(force -> force.graceMillis() == 0)) {
+            reasons.add("no hold was released by force without a grace period");
+        }
+        if (forces.stream().noneMatch(force -> force.graceMillis() > 0)) {
+            reasons.add("no hold was released by force with a grace period");
+        }
+        if (evidence.ledger().quotas().refusals() == 0) {
+            reasons.add("no request was refused for a quota");
+        }
+    }
+
+    private static boolean hasWorkload(String workload, Evidence evidence) {
+        return evidence.history()
+                .all(ClientStarted.class)
+                .anyMatch(started -> started.workload().equals(workload));
     }
 
     // -- faults with an effect

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 final class FencedMutex extends ClientWorkload {
     private static final int LONGEST_WAIT_MILLIS = 100;
-    private static final String LONG = "/long";
+    static final String LONG = "/long";
     private static final int THOUSAND = 1_000;
 
     FencedMutex(Actor actor, WatchedClient client) {

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.client;
 
 import io.raftlock.chaos.net.Network;
+import io.raftlock.chaos.node.NodeSettings;
 import io.raftlock.harness.cluster.NodeConnection;
 
 import java.io.IOException;
@@ -22,6 +23,11 @@ final class Nodes {
     /** Takes the client addresses of the nodes, as host:port. */
     Nodes(List<String> endpoints) {
         addresses = List.copyOf(endpoints);
+    }
+
+    /** Returns what an administrator shows with each request. */
+    String adminSecret() {
+        return NodeSettings.ADMIN_SECRET;
     }
 
     String any(Random random) {

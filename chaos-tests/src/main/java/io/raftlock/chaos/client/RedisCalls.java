@@ -83,7 +83,9 @@ final class RedisCalls {
 
     private Answer answer(long call, Action action, Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            disconnect();
+            if (failure.message().startsWith("TRYAGAIN")) {
+                disconnect();
+            }
             return returned(call, Result.FAIL, 0, failure.message());
         }
         if (action == Action.GET_KEY) {

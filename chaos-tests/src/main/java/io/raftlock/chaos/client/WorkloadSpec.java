@@ -32,6 +32,7 @@ public record WorkloadSpec(
     private static final int ACQUIRES_PER_SECOND = 100;
 
     private static final int HOLD_MILLIS = 10;
+    private static final int FORCES_PER_SECOND = 10;
     private static final int SWEPT_LOCKS = 20;
     private static final int SWEEPS_PER_SECOND = 1_000;
 
@@ -65,6 +66,8 @@ public record WorkloadSpec(
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);
             case REDIS_KEYS -> usual(kind, "mutex", 3, 3, 1, ttlMillis, 0);
+            case OPERATOR ->
+                    new WorkloadSpec(kind, "mutex", 3, 2, 1, ttlMillis, 0, 0, FORCES_PER_SECOND);
             case SWEEP -> throw new IllegalArgumentException("a sweep needs the locks of others");
         };
     }

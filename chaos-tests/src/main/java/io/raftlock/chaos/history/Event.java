@@ -76,7 +76,11 @@ public sealed interface Event {
         /** Reads the value of a key. */
         GET_KEY,
         /** Reads the token of a key if it has a certain value. */
-        GET_TOKEN
+        GET_TOKEN,
+        /** Releases a hold of another client by force. The reason is the id of the call. */
+        FORCE_RELEASE,
+        /** Sets or removes a quota for the prefix that the call has as its lock. */
+        SET_QUOTA
     }
 
     /** The results of calls. */
@@ -100,8 +104,9 @@ public sealed interface Event {
      *     sessions
      * @param actor number of the client's thread, which makes one call at a time
      * @param lock the names of a set are separated by {@link #BETWEEN_NAMES}
-     * @param token of the hold to release, reenter, detach or take up; the new number of permits of
-     *     a RESIZE; the value that a Redis command compares; else 0
+     * @param token of the hold to release, reenter, detach, take up or force; the new number of
+     *     permits of a RESIZE; the value that a Redis command compares; the limit of a SET_QUOTA;
+     *     else 0
      */
     record Invoked(
             long atNanos,

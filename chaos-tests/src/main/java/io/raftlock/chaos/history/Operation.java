@@ -4,6 +4,7 @@ import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Invoked;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Event.Returned;
+import io.raftlock.protocol.ErrorCode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +111,9 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
                     EXTEND_KEY,
                     DELETE_KEY,
                     GET_KEY,
-                    GET_TOKEN ->
+                    GET_TOKEN,
+                    FORCE_RELEASE,
+                    SET_QUOTA ->
                     false;
         };
     }
@@ -123,6 +126,16 @@ public record Operation(Invoked invoked, @Nullable Returned returned) {
     /** Whether the call is a Redis command that may set, extend or delete a key. */
     public boolean changesKey() {
         return setsKey() || action() == Action.EXTEND_KEY || action() == Action.DELETE_KEY;
+    }
+
+    /** Whether the call is an acquire that was refused because of a quota. */
+    public boolean isOverQuota() {
+        return isAcquire() && detail().equals(ErrorCode.LIMIT_REACHED.name());
+    }
+
+    /** Whether the call is one of an administrator. */
+    public boolean isOfOperator() {
+        return action() == Action.FORCE_RELEASE || action() == Action.SET_QUOTA;
     }
 
     /** Whether the call is a Redis command. */

@@ -11,6 +11,8 @@ public enum EndReason {
     SESSION_EXPIRED,
     SESSION_CLOSED,
     MAX_HOLD,
+    /** The cluster ended a hold that an operator had released by force. */
+    FORCED,
     /** A detached hold was taken up. */
     TAKEN_UP,
     /** A wait was refused, since its semaphore no longer has as many permits. */

@@ -49,8 +49,10 @@ final class EntryNotices {
     void expireHolds(LockName lock, LongPredicate isToken, long position) {
         for (Iterator<Notice.HoldEnded> each = expiries.iterator(); each.hasNext(); ) {
             Notice.HoldEnded ended = each.next();
+            boolean isForced = ended.reason() == io.raftlock.protocol.EndReason.FORCED;
             if (isToken.test(ended.token())
-                    && holds.expired(lock, ended.session().value(), ended.number(), position)) {
+                    && holds.expired(
+                            lock, ended.session().value(), ended.number(), isForced, position)) {
                 stored.admitted(lock);
                 each.remove();
             }

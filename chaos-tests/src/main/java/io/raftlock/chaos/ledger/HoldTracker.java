@@ -41,6 +41,10 @@ final class HoldTracker {
     private final Reservations reservations = new Reservations();
     private final Deferrals deferrals = new Deferrals();
     private final Map<Claim, Long> detachedAt = new HashMap<>();
+
+    /** From when the holds that were released by force may end, on the cluster clock. */
+    private final Map<Claim, Long> forcedEnds = new HashMap<>();
+
     private long format6At = Long.MAX_VALUE;
     private long clockMillis;
 
@@ -215,12 +219,17 @@ final class HoldTracker {
     /**
      * Ends the hold of an acquire that has reached its end. Returns false if it is another lock's.
      */
-    boolean expired(LockName lock, long session, long number, long position) {
+    boolean expired(LockName lock, long session, long number, boolean isForced, long position) {
         Claim claim = claims(session).get(number);
         if (claim == null || !claim.lock().names().contains(lock)) {
             return false;
         }
-        endClaim(session, number, position, EndReason.MAX_HOLD);
+        if (isForced && forcedEnds.getOrDefault(claim, Long.MAX_VALUE) > clockMillis) {
+            anomalies.add(
+                    "%s was ended by force at %d, before any grace period was over"
+                            .formatted(claim, position));
+        }
+        endClaim(session, number, position, isForced ? EndReason.FORCED : EndReason.MAX_HOLD);
         countChange(claim, position);
         return true;
     }
@@ -264,6 +273,28 @@ final class HoldTracker {
         return false;
     }
 
+    /** Lets a hold end at that time, unless it ends earlier anyway. */
+    void forceEnd(LoggedHold hold, long endMillis) {
+        forcedEnds.merge(hold.claim(), endMillis, Math::min);
+        Reservation reservation = reservations.of(hold.lock());
+        if (reservation != null && endMillis < reservation.endMillis()) {
+            reservations.put(hold.lock(), reservation.token(), endMillis);
+        }
+    }
+
+    List<LoggedHold> open(LockName lock) {
+        return List.copyOf(holding.getOrDefault(lock.value(), List.of()));
+    }
+
+    Stream<String> heldNames() {
+        return holding.keySet().stream();
+    }
+
+    /** Returns each name once for each of its waiters. */
+    Stream<String> awaitedNames() {
+        return waiting.values().stream().flatMap(wait -> wait.locks().stream());
+    }
+
     /** Sets the end of a hold that has no session. */
     void reserve(LockName lock, long token, long endMillis) {
         reservations.put(lock.value(), token, endMillis);
@@ -278,7 +309,9 @@ final class HoldTracker {
     void expireReservation(LockName lock, long position) {
         Reservation reservation = reservations.of(lock.value());
         if (reservation != null && reservation.endMillis() <= clockMillis) {
-            endReservation(lock, position, EndReason.MAX_HOLD);
+            boolean isForced =
+                    open(lock).stream().anyMatch(held -> forcedEnds.containsKey(held.claim()));
+            endReservation(lock, position, isForced ? EndReason.FORCED : EndReason.MAX_HOLD);
             if (isFormat6()) {
                 deferrals.changed(1, position);
             }
@@ -340,6 +373,7 @@ final class HoldTracker {
                 }
             }
             claims(each.session()).remove(each.number());
+            forcedEnds.remove(each.claim());
             holds.add(each.endedAt(position, how));
             Reservation next = reservations.ended(each, how, clockMillis);
             if (next != null) {

@@ -13,6 +13,8 @@ public record KeyChange(long position, Kind kind, String lock, long value, long 
         /** A free name, or a hold that was waited for, became a key. */
         SET,
         EXTENDED,
-        DELETED
+        DELETED,
+        /** A forced release removed the value. The name stays in use for the grace period. */
+        REVOKED
     }
 }

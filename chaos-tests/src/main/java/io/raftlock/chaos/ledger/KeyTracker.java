@@ -60,7 +60,16 @@ final class KeyTracker {
         }
     }
 
-    /** Notes an acquire that was not granted at once. */
+    /** Notes a forced release, after which the name is no longer a key. */
+    void revoked(LockName name, long position) {
+        Key key = keyOf(name);
+        if (key != null) {
+            lastKeys.remove(name);
+            note(name, key, KeyChange.Kind.REVOKED, position);
+        }
+    }
+
+    /** Notes an acquire that found its lock taken. */
     void blocked(Claim claim) {
         if (isOfJava(claim) && keyOf(claim.name()) != null) {
             javaBlocked++;

@@ -39,6 +39,9 @@ public final class Ledger {
     private final CachedHolds cached;
     private final List<KeyChange> keyChanges;
     private final KeyContention keyContention;
+    private final List<LoggedForce> forces;
+    private final Map<Hold, List<LoggedForce>> forcesByHold = new HashMap<>();
+    private final QuotaTracker quotas;
     private final long records;
 
     private final Map<String, List<LoggedHold>> holdsByLock = new TreeMap<>();
@@ -63,6 +66,9 @@ public final class Ledger {
         this.records = records;
         clock = replay.clock();
         cached = replay.cached();
+        quotas = replay.quotas();
+        forces = replay.forces().forces();
+        forces.forEach(force -> add(forcesByHold, new Hold(force.lock(), force.token()), force));
         keyChanges = replay.keys().changes();
         keyContention = replay.keys().contention();
         digests = replay.digests();
@@ -295,6 +301,20 @@ public final class Ledger {
 
     public KeyContention keyContention() {
         return keyContention;
+    }
+
+    /** Returns the forced releases that found a hold, in the order of the log. */
+    public List<LoggedForce> forces() {
+        return forces;
+    }
+
+    /** Returns the forced releases of a hold. */
+    public List<LoggedForce> forcesOf(LoggedHold hold) {
+        return forcesByHold.getOrDefault(new Hold(hold.lock(), hold.token()), List.of());
+    }
+
+    public QuotaTracker quotas() {
+        return quotas;
     }
 
     /** Returns the waits for each lock, in the order in which they began. */

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.ledger;
 
 import io.raftlock.chaos.ledger.JournalSource.Recorded;
+import io.raftlock.chaos.ledger.QuotaTracker.Decision;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -42,6 +43,8 @@ final class Replay {
     private final HoldTracker holds = new HoldTracker();
     private final StoredTracker stored = new StoredTracker(holds);
     private final KeyTracker keys = new KeyTracker(holds);
+    private final ForceTracker forces = new ForceTracker(holds, keys);
+    private final QuotaTracker quotas = new QuotaTracker(holds);
     private final Map<Long, SessionLife> sessions = new LinkedHashMap<>();
     private final Map<NumberOf, NumberedCommand> requests = new LinkedHashMap<>();
     private final ClockHistory clock = new ClockHistory();
@@ -162,14 +165,22 @@ final class Replay {
             case STAMP -> stored.expireAll(position);
             case RAISE_FORMAT ->
                     holds.formatRaised(((Command.RaiseFormat) command).format(), position);
-            // The runs have no forced releases, and no users whose sessions could end with them.
+            case FORCE_RELEASE ->
+                    forces.forced(
+                            (Command.ForceRelease) command,
+                            outcome instanceof Outcome.Done,
+                            position);
+            case SET_QUOTA -> {
+                if (outcome instanceof Outcome.Done) {
+                    quotas.set(((Command.SetQuota) command).quota());
+                }
+            }
+            // No run removes a user, forces the holds of a session, or limits stored entries.
             case CHECKPOINT_TTL,
                     SET_MEMBERSHIP,
                     RESTART_GRACE,
                     CHANGE_USER,
-                    FORCE_RELEASE,
                     FORCE_RELEASE_OF_SESSION,
-                    SET_QUOTA,
                     SET_QUOTA_OF_STORED,
                     SET_KEY_LIMITS,
                     MALFORMED -> {}
@@ -221,6 +232,7 @@ final class Replay {
             if (endsExpired(command, outcome)) {
                 endExpired(position, command, notices);
             }
+            trackQuotas(position, command, outcome);
             performed(position, command, outcome);
         }
     }
@@ -250,6 +262,24 @@ final class Replay {
                 && acquire.lock().mode().kind() != LockMode.Kind.MUTEX) {
             notices.grantWaiters(position);
         }
+    }
+
+    private void trackQuotas(long position, Command.Numbered command, Outcome outcome) {
+        Decision decision;
+        if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.LIMIT_REACHED) {
+            decision = Decision.OVER_QUOTA;
+        } else if (outcome instanceof Outcome.Queued) {
+            decision = Decision.QUEUED;
+        } else if ((outcome instanceof Outcome.Granted
+                        && command.request() instanceof Request.Acquire)
+                || (outcome instanceof Outcome.Transacted transacted
+                        && transacted.result().hasTaken())) {
+            decision = Decision.GRANTED;
+        } else {
+            return;
+        }
+        quotas.decided(command.used().get(0), decision, position);
     }
 
     private void performed(long position, Command.Numbered command, Outcome outcome) {
@@ -300,7 +330,8 @@ final class Replay {
 
     private void acquired(long position, Claim claim, Outcome outcome) {
         stored.claimed(claim.name(), position);
-        if (!(outcome instanceof Outcome.Granted)) {
+        if (outcome instanceof Outcome.Queued
+                || outcome.equals(new Outcome.Refused(ErrorCode.NOT_AVAILABLE))) {
             keys.blocked(claim);
         }
         if (outcome instanceof Outcome.Granted granted) {
@@ -322,6 +353,14 @@ final class Replay {
 
     CachedHolds cached() {
         return cached;
+    }
+
+    ForceTracker forces() {
+        return forces;
+    }
+
+    QuotaTracker quotas() {
+        return quotas;
     }
 
     KeyTracker keys() {

@@ -21,7 +21,8 @@ final class Clients {
                     WorkloadKind.FENCED_MUTEX,
                     WorkloadKind.FENCED_STORE,
                     WorkloadKind.FENCED_STORE,
-                    WorkloadKind.REDIS_KEYS);
+                    WorkloadKind.REDIS_KEYS,
+                    WorkloadKind.OPERATOR);
 
     private static final int OTHERS = 3;
 
@@ -40,9 +41,11 @@ final class Clients {
         return drawn;
     }
 
-    /** Draws the programs of a run with nodes of another build, which may have no Redis port. */
+    /** Draws the programs of a run with nodes of another build, which may lack what they need. */
     static List<String> drawForOtherBuild(long seed) {
-        return draw(seed).stream().filter(name -> !isOfRedis(name)).toList();
+        return draw(seed).stream()
+                .filter(name -> !isOfRedis(name) && !name.equals(WorkloadKind.OPERATOR.name()))
+                .toList();
     }
 
     /** Returns how many programs of a run use the Redis port. */
@@ -72,7 +75,8 @@ final class Clients {
                             HAND_OFF,
                             LOCK_SETS ->
                             TTL_MILLIS;
-                    case FAIR_QUEUE, MANY_KEYS, HOLDER_READS, RETRIES, SWEEP -> LONG_TTL_MILLIS;
+                    case FAIR_QUEUE, MANY_KEYS, HOLDER_READS, RETRIES, OPERATOR, SWEEP ->
+                            LONG_TTL_MILLIS;
                 });
     }
 

@@ -84,7 +84,10 @@ final class Controls {
                     new Control(
                             "control-redis-outage",
                             "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
-                            List.of(26)));
+                            List.of(26)),
+                    new Control(
+                            "control-operator", "A_FORCED_RELEASE_IGNORES_ITS_TOKEN", List.of(28)),
+                    new Control("control-operator", "A_QUOTA_REFUSES_ITS_LAST_PLACE", List.of(29)));
 
     private Controls() {}
 

@@ -2,6 +2,7 @@ package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.client.ClientProcess;
 import io.raftlock.chaos.client.ClientSetup;
+import io.raftlock.chaos.client.WorkloadKind;
 import io.raftlock.chaos.client.WorkloadSpec;
 import io.raftlock.chaos.fault.ClusterFaults;
 import io.raftlock.chaos.fault.ClusterView;
@@ -165,7 +166,8 @@ final class RunProcesses implements AutoCloseable {
 
     private List<String> configuration(String node, Schedule schedule) {
         List<String> lines = new ArrayList<>();
-        if (schedule.steps().stream().anyMatch(step -> step.kind().changesMembers())) {
+        if (schedule.steps().stream().anyMatch(step -> step.kind().changesMembers())
+                || schedule.clients().contains(WorkloadKind.OPERATOR.name())) {
             lines.add("admin-secret: " + NodeSettings.ADMIN_SECRET);
         }
         if (Clients.countOfRedis(schedule) > 0) {

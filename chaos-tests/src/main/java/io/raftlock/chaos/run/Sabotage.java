@@ -61,6 +61,18 @@ public final class Sabotage {
                                     "redis/Upstream",
                                     "isUnknown ? new UnknownOutcome() : why",
                                     "why")),
+                    "A_FORCED_RELEASE_IGNORES_ITS_TOKEN",
+                    List.of(
+                            new SourceChange(
+                                    "lock/Recalls",
+                                    "List.of() : meantBy(force, lock)",
+                                    "List.of() : lock.grants(1)")),
+                    "A_QUOTA_REFUSES_ITS_LAST_PLACE",
+                    List.of(
+                            new SourceChange(
+                                    "lock/Quotas",
+                                    "usage.of(resource) + more)",
+                                    "usage.of(resource) + more + 1)")),
                     "WIPED_NODES_VOTE_AGAIN",
                     List.of(
                             new SourceChange(

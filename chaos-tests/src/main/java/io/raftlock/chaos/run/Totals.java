@@ -5,11 +5,14 @@ import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.KeyContention;
+import io.raftlock.chaos.ledger.LoggedForce;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -57,6 +60,18 @@ public record Totals(
                 history.operations().stream().filter(Operation::isOfRedis).count());
         counts.put("Redis acquires blocked by a Java client", contention.redisBlocked());
         counts.put("Java acquires blocked by a key", contention.javaBlocked());
+        List<LoggedForce> forces = evidence.ledger().forces();
+        long withGrace = forces.stream().filter(force -> force.graceMillis() > 0).count();
+        counts.put("forced releases with grace", withGrace);
+        counts.put("forced releases without grace", forces.size() - withGrace);
+        counts.put(
+                "holds that the cluster ended by force",
+                evidence.ledger().holds().values().stream()
+                        .flatMap(List::stream)
+                        .filter(hold -> hold.how() == EndReason.FORCED)
+                        .count());
+        counts.put("requests under a quota", evidence.ledger().quotas().decisions());
+        counts.put("refusals for a quota", evidence.ledger().quotas().refusals());
         return counts;
     }
 

@@ -88,8 +88,8 @@ class ClientProcessIT {
     void eachWorkloadDoesAllThatItIsFor() {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.remove(WorkloadKind.SWEEP);
-        // It needs the fixed ports of a run, and ChaosSmokeIT has it.
-        left.remove(WorkloadKind.REDIS_KEYS);
+        // These need the configuration of a run, and ChaosSmokeIT has them.
+        left.removeAll(List.of(WorkloadKind.REDIS_KEYS, WorkloadKind.OPERATOR));
         while (!left.isEmpty()) {
             List<WorkloadKind> now = left.subList(0, Math.min(AT_ONCE, left.size()));
             List<ClientProcess> running =
@@ -104,7 +104,7 @@ class ClientProcessIT {
         sweepTheirLocks();
         clients.forEach(client -> assertThat(client.errors()).doesNotContain("Exception"));
         assertThat(notes()).extracting(Event.Noted::kind).containsOnly("reads", WorkloadSpec.SWEPT);
-        assertThat(ofType(Event.ClientEnded.class)).hasSize(WorkloadKind.values().length - 1);
+        assertThat(ofType(Event.ClientEnded.class)).hasSize(WorkloadKind.values().length - 2);
         checkCallsAndTokens();
         assertThat(ofType(Event.Invoked.class))
                 .anyMatch(each -> each.action() == Action.ASYNC_RELEASE);
@@ -244,7 +244,8 @@ class ClientProcessIT {
             case MANY_KEYS, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
-            case REDIS_KEYS -> throw new IllegalArgumentException("this cluster has no Redis port");
+            case REDIS_KEYS, OPERATOR ->
+                    throw new IllegalArgumentException("this cluster cannot serve " + kind);
         };
     }
 

@@ -68,8 +68,8 @@ class SabotageTest {
     void clientsThatCompeteAreInEveryRunAndTheOthersInSome() {
         assertThat(Clients.draw(1))
                 .startsWith("FENCED_MUTEX", "FENCED_MUTEX")
-                .contains("REDIS_KEYS")
-                .hasSize(8);
+                .contains("REDIS_KEYS", "OPERATOR")
+                .hasSize(9);
         List<String> drawn =
                 java.util.stream.LongStream.range(0, 50)
                         .boxed()
