@@ -38,7 +38,8 @@ public final class Checks {
                     new KeyEffectCheck(),
                     new KeyReplyCheck(),
                     new ForcedReleaseCheck(),
-                    new QuotaCheck());
+                    new QuotaCheck(),
+                    new UserCheck());
 
     private Checks() {}
 }

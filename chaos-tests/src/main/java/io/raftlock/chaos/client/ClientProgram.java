@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.chaos.security.Security;
 import io.raftlock.chaos.store.StoreAnswer;
 import io.raftlock.harness.host.Daemons;
 
@@ -32,8 +33,9 @@ final class ClientProgram {
         this.settings = settings;
         calls = new CallLog(settings.client(), settings.life(), clockNanos, out::write);
         store = new StoreClient(out::write);
-        clients = new LockClients(settings, calls);
-        nodes = new Nodes(settings.endpoints());
+        Security security = Security.ofProcess();
+        clients = new LockClients(settings, security, calls);
+        nodes = new Nodes(settings.endpoints(), security);
     }
 
     /** Starts the actors, and returns. */

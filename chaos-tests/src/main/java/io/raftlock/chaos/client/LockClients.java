@@ -1,5 +1,6 @@
 package io.raftlock.chaos.client;
 
+import io.raftlock.chaos.security.Security;
 import io.raftlock.client.RaftLockClient;
 
 import java.time.Duration;
@@ -22,9 +23,11 @@ final class LockClients {
     private final ExecutorService callbacks = Executors.newFixedThreadPool(CALLBACK_THREADS);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ClientSettings settings;
+    private final Security security;
     private final CallLog calls;
 
-    LockClients(ClientSettings settings, CallLog calls) {
+    LockClients(ClientSettings settings, Security security, CallLog calls) {
+        this.security = security;
         this.settings = settings;
         this.calls = calls;
         var unused =
@@ -38,7 +41,7 @@ final class LockClients {
     /** Returns a client with a session of its own. */
     WatchedClient open() {
         RaftLockClient client =
-                RaftLockClient.builder()
+                security.clientBuilder()
                         .endpoints(settings.endpoints().toArray(String[]::new))
                         .sessionTtl(Duration.ofMillis(settings.workload().ttlMillis()))
                         .requestTimeout(REQUEST_TIMEOUT)

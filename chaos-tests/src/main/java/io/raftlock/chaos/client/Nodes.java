@@ -2,10 +2,12 @@ package io.raftlock.chaos.client;
 
 import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.node.NodeSettings;
+import io.raftlock.chaos.security.Security;
 import io.raftlock.harness.cluster.NodeConnection;
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.ProtocolLimits;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -19,15 +21,28 @@ final class Nodes {
     private static final int REDIS_REPLY_MILLIS = 5_000;
 
     private final List<String> addresses;
+    private final Security security;
+    private final int version;
 
     /** Takes the client addresses of the nodes, as host:port. */
-    Nodes(List<String> endpoints) {
-        addresses = List.copyOf(endpoints);
+    Nodes(List<String> endpoints, Security security) {
+        this(endpoints, security, ProtocolLimits.VERSION);
     }
 
-    /** Returns what an administrator shows with each request. */
+    private Nodes(List<String> endpoints, Security security, int version) {
+        addresses = List.copyOf(endpoints);
+        this.security = security;
+        this.version = version;
+    }
+
+    /** Returns the same nodes, to which connections speak the newest version of the protocol. */
+    Nodes withNewestVersion() {
+        return new Nodes(addresses, security, ProtocolLimits.NEWEST_VERSION);
+    }
+
+    /** Returns what an administrator sends with each request. A user has rights instead. */
     String adminSecret() {
-        return NodeSettings.ADMIN_SECRET;
+        return security.tls() == null ? NodeSettings.ADMIN_SECRET : "";
     }
 
     String any(Random random) {
@@ -40,25 +55,31 @@ final class Nodes {
      * @throws IOException if this does not succeed within about a second
      */
     NodeConnection connect(String node) throws IOException {
-        return NodeConnection.open(node, CONNECT_BOUND);
+        return security.connect(node, CONNECT_BOUND, version);
     }
 
     /**
-     * Opens a connection to the Redis port of the node with this client address.
+     * Opens a connection to the Redis port of the node with this client address, and logs in.
      *
-     * @throws IOException if this does not succeed within about a second
+     * @throws IOException if this does not succeed within a few seconds
      */
     RespConnection connectToRedisPort(String node) throws IOException {
         String host = node.substring(0, node.lastIndexOf(':'));
-        Socket socket = new Socket();
+        Socket socket = security.openSocket(host, Network.REDIS_PORT, CONNECT_BOUND);
         try {
-            socket.setTcpNoDelay(true);
             socket.setSoTimeout(REDIS_REPLY_MILLIS);
-            socket.connect(
-                    new InetSocketAddress(host, Network.REDIS_PORT),
-                    (int) CONNECT_BOUND.toMillis());
-            return new RespConnection(socket);
-        } catch (IOException failure) {
+            RespConnection connection = new RespConnection(socket);
+            Login login = security.login();
+            if (login != null
+                    && connection.call(List.of("AUTH", login.user(), login.secret()))
+                            instanceof RespConnection.Reply.Failure refused) {
+                if (!refused.isTemporary()) {
+                    throw new IllegalStateException("AUTH was refused: " + refused.message());
+                }
+                throw new IOException(refused.message());
+            }
+            return connection;
+        } catch (IOException | IllegalStateException failure) {
             socket.close();
             throw failure;
         }

@@ -83,7 +83,7 @@ final class RedisCalls {
 
     private Answer answer(long call, Action action, Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            if (failure.message().startsWith("TRYAGAIN")) {
+            if (failure.isTemporary()) {
                 disconnect();
             }
             return returned(call, Result.FAIL, 0, failure.message());

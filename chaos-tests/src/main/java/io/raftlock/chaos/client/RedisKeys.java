@@ -31,7 +31,7 @@ final class RedisKeys implements Workload {
     private static final int SHORT_TTL_MILLIS = 100;
 
     private static final int EXPIRES_ONE_IN = 12;
-    private static final int MOVES_ONE_IN = 50;
+    private static final int MOVES_ONE_IN = 100;
 
     /** The part of an expiry that a holder relies on, since clocks differ. */
     private static final int TRUSTED_PERCENT = 98;

@@ -26,7 +26,11 @@ final class RespConnection implements AutoCloseable {
 
         record Array(List<Reply> elements) implements Reply {}
 
-        record Failure(String message) implements Reply {}
+        record Failure(String message) implements Reply {
+            boolean isTemporary() {
+                return message.startsWith("TRYAGAIN");
+            }
+        }
     }
 
     RespConnection(Socket socket) throws IOException {

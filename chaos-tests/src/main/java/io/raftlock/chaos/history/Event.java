@@ -308,5 +308,8 @@ public sealed interface Event {
 
         /** Kind of the events that report each second in which the machine is overloaded. */
         public static final String OVERLOAD = "overload";
+
+        /** Kind of the event that reports that the nodes demand TLS and credentials. */
+        public static final String SECURED = "secured";
     }
 }

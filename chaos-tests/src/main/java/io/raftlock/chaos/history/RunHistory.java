@@ -180,6 +180,11 @@ public final class RunHistory {
                 .anyMatch(noted -> noted.atNanos() >= fromNanos && noted.atNanos() <= toNanos);
     }
 
+    /** Whether the nodes were found to demand TLS and credentials before the clients started. */
+    public boolean isSecured() {
+        return all(Event.Noted.class).anyMatch(noted -> noted.kind().equals(Event.Noted.SECURED));
+    }
+
     /** Returns when a phase began, or empty if the run did not reach it. */
     public OptionalLong beganNanos(Event.Phase phase) {
         return all(Event.PhaseBegan.class)

@@ -42,6 +42,7 @@ public final class Ledger {
     private final List<LoggedForce> forces;
     private final Map<Hold, List<LoggedForce>> forcesByHold = new HashMap<>();
     private final QuotaTracker quotas;
+    private final Set<Long> anonymousSessions;
     private final long records;
 
     private final Map<String, List<LoggedHold>> holdsByLock = new TreeMap<>();
@@ -66,6 +67,7 @@ public final class Ledger {
         this.records = records;
         clock = replay.clock();
         cached = replay.cached();
+        anonymousSessions = replay.anonymousSessions();
         quotas = replay.quotas();
         forces = replay.forces().forces();
         forces.forEach(force -> add(forcesByHold, new Hold(force.lock(), force.token()), force));
@@ -340,5 +342,10 @@ public final class Ledger {
     /** Returns the sessions by id, in the order in which they were opened. */
     public Map<Long, SessionLife> sessions() {
         return sessions;
+    }
+
+    /** Whether a session belongs to a user. */
+    public boolean hasUser(SessionLife session) {
+        return !anonymousSessions.contains(session.id());
     }
 }

@@ -16,9 +16,11 @@ import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.User;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ final class Replay {
     private final Map<NumberOf, NumberedCommand> requests = new LinkedHashMap<>();
     private final ClockHistory clock = new ClockHistory();
     private final CachedHolds cached = new CachedHolds();
+    private final Set<Long> anonymousSessions = new HashSet<>();
     private long lastTerm;
 
     private record NumberOf(long session, long number) {}
@@ -200,6 +203,9 @@ final class Replay {
                             EndReason.NONE,
                             position);
             sessions.putIfAbsent(id, life);
+            if (open.user() == User.ANYONE.id()) {
+                anonymousSessions.add(id);
+            }
             sawCommand(id, position);
         }
     }
@@ -361,6 +367,10 @@ final class Replay {
 
     QuotaTracker quotas() {
         return quotas;
+    }
+
+    Set<Long> anonymousSessions() {
+        return anonymousSessions;
     }
 
     KeyTracker keys() {

@@ -28,6 +28,13 @@ public record Host(String name, String address, Path hostsFile, List<String> pre
         return command;
     }
 
+    /** Returns this host with an environment variable for the programs that run there. */
+    public Host withVariable(String variable, String value) {
+        List<String> longer = new ArrayList<>(prefix);
+        longer.addAll(List.of("env", variable + "=" + value));
+        return new Host(name, address, hostsFile, longer);
+    }
+
     /** Returns the JVM flag by which programs on the host find the others by name. */
     public String hostsFlag() {
         return "-Djdk.net.hosts.file=" + hostsFile;

@@ -5,6 +5,7 @@ import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.chaos.security.Security;
 import io.raftlock.harness.cluster.ClusterOperator;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MembershipChange;
@@ -43,7 +44,7 @@ public final class MemberProgram {
     private void run(List<String> nodes) {
         List<String> endpoints =
                 nodes.stream().map(each -> each + ":" + Network.CLIENT_PORT).toList();
-        new ClusterOperator(endpoints, NodeSettings.ADMIN_SECRET)
+        new ClusterOperator(endpoints, NodeSettings.ADMIN_SECRET, Security.ofProcess().tls())
                 .change(request(), BOUND, this::print);
         print(Stage.COMPLETE, "");
     }

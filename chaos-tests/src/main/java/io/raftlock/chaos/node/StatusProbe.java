@@ -3,8 +3,10 @@ package io.raftlock.chaos.node;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.chaos.security.Security;
 import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.host.Daemons;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -26,6 +28,8 @@ public final class StatusProbe {
     static final String NO_ANSWER = "no-answer";
 
     private static final Duration BOUND = Duration.ofSeconds(1);
+
+    private static final Security SECURITY = Security.ofProcess();
 
     private final String node;
     private final PrintStream out;
@@ -74,7 +78,9 @@ public final class StatusProbe {
     private NodeConnection connected() throws IOException {
         NodeConnection open = connection;
         if (open == null) {
-            open = NodeConnection.open(node + ":" + Network.CLIENT_PORT, BOUND);
+            open =
+                    SECURITY.connect(
+                            node + ":" + Network.CLIENT_PORT, BOUND, ProtocolLimits.VERSION);
             connection = open;
         }
         return open;

@@ -129,6 +129,12 @@ public final class ChaosCommand implements Callable<Integer> {
     private boolean resets;
 
     @Option(
+            names = "--tls",
+            negatable = true,
+            description = "Whether a random run has TLS and users (default: if its seed is odd).")
+    private @Nullable Boolean tls;
+
+    @Option(
             names = "--sabotage",
             defaultValue = "",
             paramLabel = "NAME",
@@ -320,9 +326,11 @@ public final class ChaosCommand implements Callable<Integer> {
                     kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
                     "--resets needs a kind of fault that only ends connections, but there are "
                             + kinds);
-            return Schedules.drawResets(from, nodes, clients, kinds, millis);
+            return Schedules.drawResets(from, nodes, clients, kinds, millis)
+                    .withTls(tls != null && tls);
         }
-        return Schedules.draw(from, nodes, clients, kinds, millis);
+        return Schedules.draw(from, nodes, clients, kinds, millis)
+                .withTls(tls == null ? server == null && from % 2 != 0 : tls);
     }
 
     private RunOptions options(Schedule chosen, Layout layout) {

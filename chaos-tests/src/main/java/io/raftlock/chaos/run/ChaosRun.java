@@ -195,6 +195,7 @@ public final class ChaosRun {
         facts.put("layout", options.layout().name());
         facts.put("nodes", Integer.toString(options.schedule().nodes()));
         facts.put("clients", String.join(", ", options.schedule().clients()));
+        facts.put("TLS and users", options.schedule().tls() ? "yes" : "no");
         facts.put("seed", Long.toString(options.schedule().seed()));
         facts.put("sabotage", options.sabotage().isEmpty() ? "none" : options.sabotage());
         facts.put("store", options.guarded() ? "checks tokens" : "accepts any token");

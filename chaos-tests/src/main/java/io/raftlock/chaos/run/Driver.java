@@ -86,6 +86,9 @@ final class Driver {
         begin(Phase.START);
         processes.nodes().values().forEach(ChaosNode::start);
         until("a node leads", START_BOUND, () -> processes.watcher().leader().isPresent());
+        if (schedule.tls()) {
+            addUsers();
+        }
         processes.clients().values().forEach(ClientProcess::start);
         until("each client has had a successful call", START_BOUND, this::allClientsAnswered);
         pass(durations.warmUp());
@@ -108,6 +111,21 @@ final class Driver {
         begin(Phase.STOP);
         stopNodes();
         progress.end();
+    }
+
+    private void addUsers() {
+        Process program = processes.addUsers(schedule);
+        until("the users have been added", START_BOUND, () -> !program.isAlive());
+        boolean isSecured = !program.isAlive() && program.exitValue() == 0;
+        program.destroyForcibly();
+        recorder.accept(
+                new Event.Noted(
+                        System.nanoTime(),
+                        isSecured ? Event.Noted.SECURED : InternalCheck.INTERNAL,
+                        "users",
+                        isSecured
+                                ? "all ports use TLS, and a caller without credentials is refused"
+                                : "the cluster was not secured: see users.err"));
     }
 
     /** A long hold of a hot lock can block all its callers for longer than the settling lasts. */

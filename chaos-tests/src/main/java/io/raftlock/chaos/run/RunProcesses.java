@@ -14,6 +14,7 @@ import io.raftlock.chaos.host.ApplyDelay;
 import io.raftlock.chaos.host.ClockShim;
 import io.raftlock.chaos.host.FsShim;
 import io.raftlock.chaos.host.Shim;
+import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.node.ChaosNode;
 import io.raftlock.chaos.node.MemberOperator;
@@ -21,6 +22,8 @@ import io.raftlock.chaos.node.NodeProgram;
 import io.raftlock.chaos.node.NodeSettings;
 import io.raftlock.chaos.node.StatusWatcher;
 import io.raftlock.chaos.schedule.Schedule;
+import io.raftlock.chaos.security.Secrets;
+import io.raftlock.chaos.security.UserSetup;
 import io.raftlock.chaos.store.StoreDesk;
 
 import java.io.IOException;
@@ -50,6 +53,7 @@ final class RunProcesses implements AutoCloseable {
     private final Map<String, ChaosNode> nodes = new LinkedHashMap<>();
     private final Map<String, ClientProcess> clients = new LinkedHashMap<>();
     private final Map<String, FaultTools> faultTools = new HashMap<>();
+    private final Optional<Secrets> secrets;
     private final ClientProcess sweeper;
     private final StatusWatcher watcher;
     private final MemberOperator operator;
@@ -72,6 +76,7 @@ final class RunProcesses implements AutoCloseable {
         for (String host : hostNames(schedule)) {
             Files.createDirectories(folder.resolve(host));
         }
+        secrets = schedule.tls() ? Optional.of(createSecrets(schedule)) : Optional.empty();
         for (String node : nodeNames(schedule)) {
             addNode(node, schedule, program);
         }
@@ -89,7 +94,7 @@ final class RunProcesses implements AutoCloseable {
         }
         sweeper =
                 new ClientProcess(
-                        testBed.network().host(TestBed.SWEEP),
+                        hostOfUser(TestBed.SWEEP),
                         setup(
                                 TestBed.SWEEP,
                                 Clients.sweep(schedule.clients()),
@@ -99,7 +104,7 @@ final class RunProcesses implements AutoCloseable {
                         surroundings);
         watcher =
                 StatusWatcher.start(
-                        testBed.network().host(TestBed.WATCH),
+                        hostOfUser(TestBed.WATCH),
                         List.copyOf(nodes.keySet()),
                         WATCH_INTERVAL,
                         folder.resolve("watch.err"),
@@ -107,7 +112,7 @@ final class RunProcesses implements AutoCloseable {
         testBed.cleanup().process(watcher.pid());
         operator =
                 new MemberOperator(
-                        testBed.network().host(TestBed.WATCH),
+                        hostOfUser(TestBed.WATCH),
                         List.copyOf(nodes.keySet()),
                         folder.resolve("members.err"),
                         testBed.cleanup()::process,
@@ -124,6 +129,49 @@ final class RunProcesses implements AutoCloseable {
 
     private static List<String> hostNames(Schedule schedule) {
         return Stream.concat(nodeNames(schedule).stream(), clientNames(schedule).stream()).toList();
+    }
+
+    /**
+     * Each client is a user. Half of them have a certificate, which the Redis port does not use.
+     */
+    private Secrets createSecrets(Schedule schedule) throws IOException {
+        Secrets created = Secrets.create(folder.resolve("tls"), nodeNames(schedule));
+        created.addSecret(TestBed.SWEEP);
+        List<String> names = clientNames(schedule);
+        for (int i = 0; i < names.size(); i++) {
+            if (i % 2 == 0 || schedule.clients().get(i).equals(WorkloadKind.REDIS_KEYS.name())) {
+                created.addSecret(names.get(i));
+            } else {
+                created.addCertificate(names.get(i));
+            }
+        }
+        return created;
+    }
+
+    private Host hostOfUser(String name) {
+        Host host = testBed.network().host(name);
+        return secrets.map(each -> each.securing(host)).orElse(host);
+    }
+
+    /** Starts the program that adds the users of a run with TLS. The cluster must have a leader. */
+    Process addUsers(Schedule schedule) {
+        List<String> names = clientNames(schedule);
+        List<String> users = new ArrayList<>(List.of(TestBed.SWEEP));
+        List<String> administrators = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            boolean isOperator = schedule.clients().get(i).equals(WorkloadKind.OPERATOR.name());
+            (isOperator ? administrators : users).add(names.get(i));
+        }
+        UserSetup.Task task =
+                new UserSetup.Task(
+                        nodeNames(schedule),
+                        users,
+                        administrators,
+                        Clients.countOfRedis(schedule) > 0);
+        Process program =
+                UserSetup.start(hostOfUser(TestBed.WATCH), task, folder.resolve("users.err"));
+        testBed.cleanup().process(program.pid());
+        return program;
     }
 
     private void addNode(String name, Schedule schedule, NodeProgram program) throws IOException {
@@ -167,13 +215,15 @@ final class RunProcesses implements AutoCloseable {
     private List<String> configuration(String node, Schedule schedule) {
         List<String> lines = new ArrayList<>();
         if (schedule.steps().stream().anyMatch(step -> step.kind().changesMembers())
-                || schedule.clients().contains(WorkloadKind.OPERATOR.name())) {
+                || schedule.clients().contains(WorkloadKind.OPERATOR.name())
+                || schedule.tls()) {
             lines.add("admin-secret: " + NodeSettings.ADMIN_SECRET);
         }
         if (Clients.countOfRedis(schedule) > 0) {
             String address = testBed.network().host(node).address();
             lines.add("redis-address: %s:%d".formatted(address, Network.REDIS_PORT));
         }
+        secrets.ifPresent(each -> lines.add(each.configuration(node)));
         return lines;
     }
 
@@ -186,7 +236,7 @@ final class RunProcesses implements AutoCloseable {
         Optional<ClockShim> clock = clock(name);
         ClientProcess client =
                 new ClientProcess(
-                        testBed.network().host(name),
+                        hostOfUser(name),
                         setup(name, workload, seed, clock),
                         lives::incrementAndGet,
                         surroundings);

@@ -72,6 +72,12 @@ public record Totals(
                         .count());
         counts.put("requests under a quota", evidence.ledger().quotas().decisions());
         counts.put("refusals for a quota", evidence.ledger().quotas().refusals());
+        counts.put("runs with TLS and users", history.isSecured() ? 1L : 0L);
+        counts.put(
+                "sessions of users",
+                evidence.ledger().sessions().values().stream()
+                        .filter(evidence.ledger()::hasUser)
+                        .count());
         return counts;
     }
 

@@ -18,9 +18,15 @@ import java.util.Set;
  * @param nodes number of nodes
  * @param clients names of the workloads, one for each client process
  * @param steadyLeader whether any election from the first fault on is a violation
+ * @param tls whether all ports use TLS, and each client is a user
  */
 public record Schedule(
-        long seed, int nodes, List<String> clients, List<Step> steps, boolean steadyLeader) {
+        long seed,
+        int nodes,
+        List<String> clients,
+        List<Step> steps,
+        boolean steadyLeader,
+        boolean tls) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -31,12 +37,17 @@ public record Schedule(
 
     /** Creates a schedule under which leaders may change. */
     public Schedule(long seed, int nodes, List<String> clients, List<Step> steps) {
-        this(seed, nodes, clients, steps, false);
+        this(seed, nodes, clients, steps, false, false);
     }
 
     /** Returns this schedule with other steps. */
     public Schedule with(List<Step> others) {
-        return new Schedule(seed, nodes, clients, others, steadyLeader);
+        return new Schedule(seed, nodes, clients, others, steadyLeader, tls);
+    }
+
+    /** Returns this schedule with or without TLS and users. */
+    public Schedule withTls(boolean isOn) {
+        return new Schedule(seed, nodes, clients, steps, steadyLeader, isOn);
     }
 
     /** Returns this schedule with only certain kinds of faults, at unchanged times. */

@@ -67,7 +67,7 @@ public final class Schedules {
                                         + random.nextInt(RESET_GAP_MILLIS);
                     }
                 });
-        return new Schedule(seed, nodes, clients, steps, true);
+        return new Schedule(seed, nodes, clients, steps, true, false);
     }
 
     private static void fill(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
+import io.raftlock.chaos.security.Security;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -114,7 +115,7 @@ class PlainWorkloadsTest {
         WorkloadSpec spec = WorkloadSpec.of(kind, 30_000);
         Actor actor = new Actor(0, new Random(5), calls, new Gate(), spec);
         try (LyingNode node = new LyingNode(lie)) {
-            Nodes nodes = new Nodes(List.of(node.address()));
+            Nodes nodes = new Nodes(List.of(node.address()), Security.NONE);
             Workload workload = maker.apply(actor, nodes);
             for (int i = 0; i < CYCLES; i++) {
                 workload.cycle();

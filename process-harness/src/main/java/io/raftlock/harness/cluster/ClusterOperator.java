@@ -6,6 +6,9 @@ import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.tls.TlsClient;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,10 +33,13 @@ public final class ClusterOperator {
     private static final Duration ANSWER_BOUND = Duration.ofSeconds(10);
 
     private static final Duration CONNECT_BOUND = Duration.ofSeconds(1);
+    private static final Request.Hello HELLO =
+            new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
     private static final long POLL_NANOS = 50_000_000;
     private static final long ASK_AGAIN_NANOS = 500_000_000;
 
     private final String secret;
+    private final @Nullable TlsClient tls;
     private final Set<String> endpoints;
 
     /**
@@ -41,6 +47,14 @@ public final class ClusterOperator {
      * @param secret the nodes' {@code admin-secret}
      */
     public ClusterOperator(List<String> endpoints, String secret) {
+        this(endpoints, secret, null);
+    }
+
+    /**
+     * @param tls null for nodes without it
+     */
+    public ClusterOperator(List<String> endpoints, String secret, @Nullable TlsClient tls) {
+        this.tls = tls;
         this.endpoints = new LinkedHashSet<>(endpoints);
         this.secret = secret;
     }
@@ -48,7 +62,7 @@ public final class ClusterOperator {
     /** Returns the newest membership that any node knows, or empty if no node answers. */
     public Optional<Response.Membership> membership() {
         List<CompletableFuture<Response.Membership>> asked =
-                endpoints.stream().map(ClusterOperator::describe).toList();
+                endpoints.stream().map(this::describe).toList();
         Optional<Response.Membership> newest =
                 asked.stream()
                         .map(each -> each.exceptionally(failure -> null).join())
@@ -59,7 +73,7 @@ public final class ClusterOperator {
         return newest;
     }
 
-    private static CompletableFuture<Response.Membership> describe(String endpoint) {
+    private CompletableFuture<Response.Membership> describe(String endpoint) {
         return ask(endpoint, CONNECT_BOUND, new Request.DescribeMembership())
                 .thenApply(answer -> NodeConnection.as(Response.Membership.class, answer));
     }
@@ -90,7 +104,7 @@ public final class ClusterOperator {
                     complete = now.version() + 1;
                     isAsked = true;
                 }
-                last = request(change);
+                last = askLeader(new Request.ChangeMembership(secret, change));
                 answers.accept(last);
                 if (last instanceof Response.ChangeAccepted accepted) {
                     complete = accepted.version();
@@ -125,9 +139,8 @@ public final class ClusterOperator {
         return members.stream().anyMatch(member -> member.id().equals(id));
     }
 
-    /** Sends the request to the leader, and returns its answer. */
-    private Response request(MembershipChange change) {
-        Request request = new Request.ChangeMembership(secret, change);
+    /** Sends a request to the leader, and returns its answer, which may be that it is unknown. */
+    public Response askLeader(Request request) {
         Deque<String> left = new ArrayDeque<>(endpoints);
         Set<String> asked = new LinkedHashSet<>();
         Response last = new Response.Unknown("no node leads");
@@ -153,10 +166,9 @@ public final class ClusterOperator {
         return last;
     }
 
-    private static CompletableFuture<Response> ask(
-            String endpoint, Duration bound, Request request) {
+    private CompletableFuture<Response> ask(String endpoint, Duration bound, Request request) {
         CompletableFuture<NodeConnection> connected =
-                NodeConnection.connect(endpoint, CONNECT_BOUND, ProtocolLimits.NEWEST_VERSION);
+                NodeConnection.connect(endpoint, CONNECT_BOUND, HELLO, tls);
         return connected
                 .thenCompose(connection -> connection.ask(request))
                 .orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS)

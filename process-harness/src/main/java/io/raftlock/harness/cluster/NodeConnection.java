@@ -1,6 +1,7 @@
 package io.raftlock.harness.cluster;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -10,6 +11,9 @@ import io.raftlock.connection.Connection;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.tls.TlsClient;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * A plain connection to one node: it follows no leader, retries nothing and renews nothing. Any
@@ -29,6 +34,9 @@ import java.util.concurrent.TimeoutException;
 public final class NodeConnection implements AutoCloseable {
     private static final EventLoopGroup IO =
             new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
+
+    private static final Request.Hello OLDEST =
+            new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.VERSION);
 
     private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
     private final Connection connection;
@@ -51,7 +59,7 @@ public final class NodeConnection implements AutoCloseable {
      * @param bound on connecting, and on each {@link #call}
      */
     public static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound) {
-        return connect(endpoint, bound, ProtocolLimits.VERSION);
+        return connect(endpoint, bound, OLDEST, null);
     }
 
     /**
@@ -59,9 +67,25 @@ public final class NodeConnection implements AutoCloseable {
      *
      * @param endpoint host:port
      * @param bound on connecting, and on each {@link #call}
+     * @param tls null for a connection without it
      */
-    static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound, int version) {
-        NodeConnection node = new NodeConnection(new Request.Hello(version, version), bound);
+    static CompletableFuture<NodeConnection> connect(
+            String endpoint, Duration bound, Request.Hello hello, @Nullable TlsClient tls) {
+        NodeConnection node = new NodeConnection(hello, bound);
+        InetSocketAddress address = address(endpoint);
+        Consumer<Channel> secure =
+                channel -> {
+                    if (tls != null) {
+                        channel.pipeline()
+                                .addLast(
+                                        tls.handler(
+                                                channel.alloc(),
+                                                address.getHostString(),
+                                                address.getPort(),
+                                                Runnable::run,
+                                                bound));
+                    }
+                };
         Bootstrap socket =
                 new Bootstrap()
                         .channel(NioSocketChannel.class)
@@ -69,9 +93,9 @@ public final class NodeConnection implements AutoCloseable {
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 Math.toIntExact(bound.toMillis()))
-                        .remoteAddress(address(endpoint));
+                        .remoteAddress(address);
         return node.connection
-                .open(socket, channel -> {})
+                .open(socket, secure)
                 .thenApply(greeting -> as(Response.Welcome.class, greeting))
                 .thenApply(welcome -> node);
     }
@@ -84,7 +108,16 @@ public final class NodeConnection implements AutoCloseable {
      * @throws IOException if it does not succeed in time
      */
     public static NodeConnection open(String endpoint, Duration bound) throws IOException {
-        CompletableFuture<NodeConnection> connected = connect(endpoint, bound);
+        return open(endpoint, bound, OLDEST, null);
+    }
+
+    /**
+     * As {@link #open(String, Duration)}, with a version, a login and TLS of the caller's choice.
+     */
+    public static NodeConnection open(
+            String endpoint, Duration bound, Request.Hello hello, @Nullable TlsClient tls)
+            throws IOException {
+        CompletableFuture<NodeConnection> connected = connect(endpoint, bound, hello, tls);
         try {
             return await(connected, bound);
         } catch (IOException e) {
