@@ -5,6 +5,7 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Returned;
 import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.NumberedCommand;
 import io.raftlock.protocol.ErrorCode;
@@ -100,6 +101,13 @@ final class ExactlyOnceCheck extends Check {
         return outcome instanceof Outcome.Refused refused && refused.code() == code;
     }
 
+    /** A client whose grant is released by force before it learns of it sends a new request. */
+    private static boolean isAcquiredAgain(LoggedHold first, LoggedHold second) {
+        return first.how() == EndReason.FORCED
+                && first.ended() <= second.granted()
+                && first.claim().number() != second.claim().number();
+    }
+
     private static void checkHolds(Evidence evidence, Findings findings) {
         Map<Long, LoggedHold> byCall = new HashMap<>();
         evidence.ledger().holds().values().stream()
@@ -108,8 +116,8 @@ final class ExactlyOnceCheck extends Check {
                 .filter(held -> held.call() != 0)
                 .forEach(
                         held -> {
-                            LoggedHold before = byCall.putIfAbsent(held.call(), held);
-                            if (before != null) {
+                            LoggedHold before = byCall.put(held.call(), held);
+                            if (before != null && !isAcquiredAgain(before, held)) {
                                 findings.add(
                                         "call %d was granted twice: %s and %s"
                                                 .formatted(held.call(), before, held),

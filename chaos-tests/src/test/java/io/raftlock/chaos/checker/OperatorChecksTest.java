@@ -10,8 +10,10 @@ import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.ledger.Transactions;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.KeyLimits;
+import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +68,29 @@ class OperatorChecksTest {
     void aConnectedHolderThatGoesOnAfterAForcedReleaseIsFound() {
         passOnFromJava(700);
         assertThat(run.broken()).containsExactly(11);
+    }
+
+    @Test
+    void aCallMayAcquireAgainIfItsGrantWasReleasedByForceBeforeItArrived() {
+        SessionId session = run.session("a");
+        long call = run.invoked("a", Action.LOCK, "k", 0, 10);
+        long first = ((Outcome.Granted) run.log().acquire(session, "k", call, true)).token();
+        force(first, first, Result.OK);
+        run.log().stamp(GRACE_MILLIS + 500);
+        long second = ((Outcome.Granted) run.log().acquire(session, "k", call, true)).token();
+        run.returned(call, Result.OK, second, 700);
+        assertThat(run.broken()).isEmpty();
+    }
+
+    @Test
+    void aCallThatAcquiresAgainWithoutAForcedReleaseIsFound() {
+        SessionId session = run.session("a");
+        long call = run.invoked("a", Action.LOCK, "k", 0, 10);
+        run.log().acquire(session, "k", call, true);
+        run.log().cancel(session, run.log().lastNumber());
+        long second = ((Outcome.Granted) run.log().acquire(session, "k", call, true)).token();
+        run.returned(call, Result.OK, second, 700);
+        assertThat(run.broken()).contains(6);
     }
 
     @Test

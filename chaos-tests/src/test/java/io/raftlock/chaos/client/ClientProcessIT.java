@@ -88,7 +88,7 @@ class ClientProcessIT {
     void eachWorkloadDoesAllThatItIsFor() {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.remove(WorkloadKind.SWEEP);
-        // These need the configuration of a run, and ChaosSmokeIT has them.
+        // These need the configuration of a full run.
         left.removeAll(List.of(WorkloadKind.REDIS_KEYS, WorkloadKind.OPERATOR));
         while (!left.isEmpty()) {
             List<WorkloadKind> now = left.subList(0, Math.min(AT_ONCE, left.size()));
