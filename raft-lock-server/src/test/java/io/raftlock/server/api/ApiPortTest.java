@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.Patience;
+import io.raftlock.server.gateway.Follower;
+import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.wire.HttpRules;
 
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
@@ -124,12 +129,29 @@ class ApiPortTest {
                                                                 + path,
                                                         Contract.fields(operation))));
         Map<String, List<String>> served = new TreeMap<>();
-        try (ApiListener unbound = new ApiListener(cluster.config(0), null, null)) {
+        try (ApiListener unbound = new ApiListener(cluster.config(0), new UnusedNode(), null)) {
             unbound.endpoints()
                     .forEach(each -> served.put(each.method() + " " + each.path(), each.fields()));
         }
 
         assertThat(served).isEqualTo(described);
+    }
+
+    private static final class UnusedNode implements ApiNode {
+        @Override
+        public GatewayNode gateway() {
+            return new Follower("");
+        }
+
+        @Override
+        public CompletableFuture<Response.ClusterView> cluster() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Activity activity(long afterMillis) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     @Test
