@@ -57,7 +57,12 @@ final class DiskFaults {
      * process.
      */
     static ActiveFault stall(FaultTools host, Duration hold) {
-        return host.disk().isPresent() ? new Frozen(host.disk().get()) : slow(List.of(host), hold);
+        if (host.disk().isEmpty()) {
+            return slow(List.of(host), hold);
+        }
+        // A step that had to wait for a leader ends late, and can overlap the next disk fault.
+        LoopDisk disk = host.disk().get();
+        return disk.isRunning() ? new Frozen(disk) : () -> "";
     }
 
     /**
@@ -85,6 +90,7 @@ final class DiskFaults {
     /** Makes a disk fail permanently under a running process, until the fault ends. */
     static ActiveFault dead(List<FaultTools> hosts, ProcessFaults processes) {
         victims(hosts).forEach(victim -> victim.allowExit(true));
+        hosts.forEach(host -> host.requireDisk().thaw());
         hosts.forEach(host -> host.requireDisk().powerOff());
         return () -> {
             String proof = hosts.stream().allMatch(DiskFaults::fails) ? "all I/O failed" : "";

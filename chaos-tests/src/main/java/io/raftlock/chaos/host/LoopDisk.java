@@ -34,6 +34,7 @@ public final class LoopDisk implements AutoCloseable {
     private final Path image;
     private final Path folder;
     private boolean isFrozen;
+    private boolean isOff;
 
     private LoopDisk(NativeTools tools, Path image, Path folder) {
         this.tools = tools;
@@ -88,6 +89,12 @@ public final class LoopDisk implements AutoCloseable {
      */
     public void powerOff() {
         Programs.check(List.of(tools.godown().toString(), folder.toString()));
+        isOff = true;
+    }
+
+    /** Whether the disk is neither powered off nor frozen. Only then can it be frozen. */
+    public boolean isRunning() {
+        return !isOff && !isFrozen;
     }
 
     /**
@@ -98,6 +105,7 @@ public final class LoopDisk implements AutoCloseable {
     public void remount() {
         TearDown.unmount(folder, BOUND);
         mount();
+        isOff = false;
     }
 
     /** Lets the disk stand still: writes and syncs wait until it is thawed. */

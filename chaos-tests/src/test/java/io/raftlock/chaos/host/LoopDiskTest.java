@@ -99,6 +99,19 @@ class LoopDiskTest {
     }
 
     @Test
+    void aDiskIsRunningOnlyWhileItCanBeFrozen() {
+        Machine.needs(Capability.DISK_FREEZE);
+        disk.powerOff();
+        assertThat(disk.isRunning()).isFalse();
+        disk.remount();
+        assertThat(disk.isRunning()).isTrue();
+        disk.freeze();
+        assertThat(disk.isRunning()).isFalse();
+        disk.thaw();
+        assertThat(disk.isRunning()).isTrue();
+    }
+
+    @Test
     void theToolThatCutsThePowerRefusesWhateverIsNoDiskOfARun() {
         for (Path path : List.of(folder, Path.of("/"), Path.of("/tmp"))) {
             List<String> command = List.of(tools.godown().toString(), path.toString());
