@@ -47,7 +47,7 @@ public final class Depositor {
                 LockGrant grant = client.lock(account).acquire()) {
             long balance =
                     guarded ? accounts.read(account, grant.token()) : accounts.balance(account);
-            System.out.printf("reads %d under token %d%n", balance, grant.token().value());
+            System.out.printf("reads %d with token %d%n", balance, grant.token().value());
             awaitLine();
             if (guarded) {
                 accounts.write(account, balance + amount, grant.token());

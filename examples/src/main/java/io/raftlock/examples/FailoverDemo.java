@@ -100,12 +100,13 @@ public final class FailoverDemo implements AutoCloseable {
     }
 
     private NodeStatus introduce() throws SQLException {
-        narrator.part("A cluster of %d nodes, one lock, three users".formatted(endpoints.size()));
+        narrator.part("A cluster of %d nodes, one lock, three clients".formatted(endpoints.size()));
         NodeStatus leader = awaitLeader("");
-        narrator.tell(CLUSTER, "%s leads, in term %d".formatted(leader.nodeId(), leader.term()));
         narrator.tell(
-                "users",
-                "A, B and C are processes %d, %d and %d; their sessions live %d s without them"
+                CLUSTER, "%s is the leader in term %d".formatted(leader.nodeId(), leader.term()));
+        narrator.tell(
+                "clients",
+                "A, B and C are processes %d, %d and %d; their sessions have a TTL of %d s"
                         .formatted(a.pid(), b.pid(), c.pid(), TTL.toSeconds()));
         accounts.open(ACCOUNT);
         return leader;
@@ -115,13 +116,14 @@ public final class FailoverDemo implements AutoCloseable {
         a.order("lock " + LOCK);
         sessionOfA = a.await(Report.SESSION, ANSWER_BOUND).detail();
         long token = tokenOf(a);
-        narrator.tell("A", "has %s with token %d (session %s)".formatted(LOCK, token, sessionOfA));
+        narrator.tell(
+                "A", "holds %s with token %d (session %s)".formatted(LOCK, token, sessionOfA));
         write("A", 100, token);
         for (UserProcess user : List.of(b, c)) {
             user.order("lock " + LOCK);
             String place = user.await(Report.QUEUED, ANSWER_BOUND).detail();
-            narrator.tell(user.name(), "waits for it, at place " + place);
-            require(place.equals(user == b ? "1" : "2"), user.name() + " is at the wrong place");
+            narrator.tell(user.name(), "waits for it at position " + place);
+            require(place.equals(user == b ? "1" : "2"), user.name() + " is at the wrong position");
         }
         return token;
     }
@@ -132,7 +134,7 @@ public final class FailoverDemo implements AutoCloseable {
         long killNanos = System.nanoTime();
         script.kill(leader.nodeId());
         deadNode = Optional.of(leader.nodeId());
-        narrator.tell(CLUSTER, "%s is killed with -9; nobody leads".formatted(leader.nodeId()));
+        narrator.tell(CLUSTER, "%s is killed with SIGKILL".formatted(leader.nodeId()));
         b.requireWaiting();
         a.order("release");
         long releaseNanos = System.nanoTime();
@@ -140,16 +142,16 @@ public final class FailoverDemo implements AutoCloseable {
 
         NodeStatus successor = awaitLeader(leader.nodeId());
         narrator.tell(
-                CLUSTER, "%s leads, in term %d".formatted(successor.nodeId(), successor.term()));
+                CLUSTER,
+                "%s is the leader in term %d".formatted(successor.nodeId(), successor.term()));
         UserProcess.Event granted = b.await(Report.GRANTED, ANSWER_BOUND);
         long servedNanos = granted.nanos() - killNanos;
         long token = Long.parseLong(granted.detail());
         String session = a.await(Report.SESSION, ANSWER_BOUND).detail();
-        require(session.equals(sessionOfA), "A has another session now: " + session);
+        require(session.equals(sessionOfA), "A has a different session now: " + session);
         a.await(Report.RELEASED, ANSWER_BOUND);
-        narrator.tell(
-                "A", "is told that the lock is free: its session %s survived".formatted(session));
-        narrator.tell("B", "has %s with token %d, which is higher".formatted(LOCK, token));
+        narrator.tell("A", "has released the lock; its session %s survived".formatted(session));
+        narrator.tell("B", "holds %s with the higher token %d".formatted(LOCK, token));
         narrator.add(
                 "%s after the kill, %s after the release"
                         .formatted(
@@ -167,41 +169,41 @@ public final class FailoverDemo implements AutoCloseable {
     }
 
     private void killTheHolder() throws SQLException {
-        narrator.part("Users die");
+        narrator.part("Clients die");
         a.order("lock " + LOCK);
         narrator.tell(
                 "A",
-                "waits for %s again, at place %s"
+                "waits for %s again at position %s"
                         .formatted(LOCK, a.await(Report.QUEUED, ANSWER_BOUND).detail()));
         a.kill();
-        narrator.tell("A", "is killed with -9 while it waits");
+        narrator.tell("A", "is killed with SIGKILL while it waits");
         LockSupport.parkNanos(STILL_WAITING.toNanos());
         c.requireWaiting();
         long killNanos = System.nanoTime();
         b.kill();
-        narrator.tell("B", "is killed with -9 while it holds the lock; C waits");
+        narrator.tell("B", "is killed with SIGKILL while it holds the lock; C waits");
 
         UserProcess.Event granted = c.await(Report.GRANTED, TTL.plus(ANSWER_BOUND));
         long token = Long.parseLong(granted.detail());
-        narrator.tell("C", "has %s with token %d".formatted(LOCK, token));
+        narrator.tell("C", "holds %s with token %d".formatted(LOCK, token));
         narrator.add(
-                "%s after B's death: its session ended %d s after B was last heard of"
+                "%s after B was killed; its session expired %d s after its last keep-alive"
                         .formatted(Narrator.seconds(granted.nanos() - killNanos), TTL.toSeconds()));
         write("C", 175, token);
         c.order("release");
         c.await(Report.RELEASED, ANSWER_BOUND);
-        narrator.tell("C", "releases " + LOCK + ": all have had their turn");
+        narrator.tell("C", "releases " + LOCK);
     }
 
     private void refuseTheStaleToken(long tokenOfA) throws SQLException {
         narrator.part("A write arrives late");
         try {
             accounts.write(ACCOUNT, 90, new FencingToken(tokenOfA));
-            throw new DemoFailure("the guard took a write with the stale token " + tokenOfA);
+            throw new DemoFailure("the guard accepted a write with the stale token " + tokenOfA);
         } catch (StaleTokenException refused) {
             narrator.tell(
                     "A",
-                    "UPDATE account ... WHERE fence <= %d: 0 rows, refused".formatted(tokenOfA));
+                    "UPDATE account ... WHERE fence <= %d: 0 rows, rejected".formatted(tokenOfA));
         }
         require(accounts.balance(ACCOUNT) == 175, "the balance was changed by a stale write");
         narrator.add(
@@ -210,7 +212,7 @@ public final class FailoverDemo implements AutoCloseable {
     }
 
     private void repair() {
-        narrator.part("The dead node comes back");
+        narrator.part("The killed node restarts");
         deadNode.ifPresent(script::restart);
         ClusterStatus all =
                 Await.value(
@@ -247,15 +249,15 @@ public final class FailoverDemo implements AutoCloseable {
         narrator.tell(
                 user,
                 remark.what() == Report.SUSPECT
-                        ? "is warned: no answer; its locks are safe for %s ms more"
+                        ? "gets no response; its locks are safe for another %s ms"
                                 .formatted(remark.detail())
-                        : "is told that its session is confirmed again");
+                        : "has its session confirmed again");
     }
 
     /** Waits until a node leads that is not the dead one. */
     private NodeStatus awaitLeader(String dead) {
         return Await.value(
-                "one node leads",
+                "a leader is elected",
                 CLUSTER_BOUND,
                 () ->
                         ClusterStatus.of(endpoints)

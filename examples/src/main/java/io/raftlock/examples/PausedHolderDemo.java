@@ -83,11 +83,11 @@ public final class PausedHolderDemo {
             narrator.tell("A", a.line());
             a.pause();
             a.proceed();
-            narrator.tell("A", "is stopped (SIGSTOP) before it can write");
+            narrator.tell("A", "is paused (SIGSTOP) before it can write");
             try (DepositorProcess b = start(account, OF_B, guarded)) {
                 narrator.tell("B", b.line());
                 a.resume();
-                narrator.tell("A", "goes on (SIGCONT), as if it still had the lock");
+                narrator.tell("A", "resumes (SIGCONT), unaware that it has lost the lock");
                 narrator.tell("A", a.line());
                 b.proceed();
                 narrator.tell("B", b.line());
