@@ -56,7 +56,7 @@ public final class LivenessCheck extends Check {
     public static List<Duration> longestGaps(Evidence evidence) {
         long[] answers = okAnswers(evidence.history());
         return evidence.history().faults().stream()
-                .map(fault -> gap(window(fault, evidence), answers))
+                .map(fault -> gap(window(fault, answers, evidence), answers))
                 .toList();
     }
 
@@ -74,7 +74,7 @@ public final class LivenessCheck extends Check {
         }
     }
 
-    private static Window window(FaultInterval fault, Evidence evidence) {
+    private static Window window(FaultInterval fault, long[] answers, Evidence evidence) {
         RunHistory history = evidence.history();
         long lastNanos = history.beganNanos(Phase.FINAL).orElse(history.endNanos());
         long recoveryNanos = evidence.settings().times().recovery().toNanos();
@@ -82,14 +82,41 @@ public final class LivenessCheck extends Check {
                 fault.ended() == null
                         ? lastNanos
                         : Math.min(lastNanos, fault.endedNanos() + recoveryNanos);
-        return new Window(fault.beganNanos(), endNanos);
+        long fromNanos =
+                Math.max(fault.beganNanos(), earlierRecoveryNanos(fault, answers, evidence));
+        return new Window(Math.min(fromNanos, endNanos), endNanos);
+    }
+
+    /**
+     * Returns when the cluster recovered from the faults that ended before this one began, or when
+     * it should have, if that is earlier. An outage until then is not an effect of this fault.
+     */
+    private static long earlierRecoveryNanos(
+            FaultInterval fault, long[] answers, Evidence evidence) {
+        long latest = Long.MIN_VALUE;
+        for (FaultInterval earlier : evidence.history().faults()) {
+            if (!earlier.targets().isEmpty() && earlier.endedNanos() < fault.beganNanos()) {
+                Duration bound = evidence.settings().times().gap(earlier.began().step());
+                int next = firstFrom(earlier.endedNanos(), answers);
+                long answered = next < answers.length ? answers[next] : Long.MAX_VALUE;
+                latest =
+                        Math.max(
+                                latest, Math.min(answered, earlier.beganNanos() + bound.toNanos()));
+            }
+        }
+        return latest;
+    }
+
+    private static int firstFrom(long nanos, long[] answers) {
+        int found = Arrays.binarySearch(answers, nanos);
+        return found >= 0 ? found : -found - 1;
     }
 
     private static Duration gap(Window window, long[] answers) {
-        int next = Arrays.binarySearch(answers, window.fromNanos);
+
         long before = window.fromNanos;
         long longest = 0;
-        for (int i = next >= 0 ? next : -next - 1;
+        for (int i = firstFrom(window.fromNanos, answers);
                 i < answers.length && answers[i] <= window.toNanos;
                 i++) {
             longest = Math.max(longest, answers[i] - before);
@@ -122,7 +149,7 @@ public final class LivenessCheck extends Check {
             FaultInterval fault, long[] answers, Evidence evidence, Findings findings) {
         CheckSettings.Times times = evidence.settings().times();
         Duration usual = times.gap(fault.began().step());
-        Window window = window(fault, evidence);
+        Window window = window(fault, answers, evidence);
         Bound bound = Bound.of(usual, window, evidence.history());
         Duration gap = gap(window, answers);
         if (bound.isBroken(gap)) {

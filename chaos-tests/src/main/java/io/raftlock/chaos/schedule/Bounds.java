@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Computes how long the cluster may be unavailable during and after each step of a schedule. If a
  * fault leaves a connected majority, the bound of its kind applies from its beginning. Otherwise,
- * or if it overlaps another one, the bound applies from the end of all overlapping faults.
+ * it applies from the end of the fault. Faults that overlap share the longest of their bounds,
+ * which applies from the end of all of them.
  */
 public final class Bounds {
     /**
@@ -52,7 +53,13 @@ public final class Bounds {
                             .mapToLong(each -> startMillis(each.step, schedule.nodes()))
                             .max()
                             .orElseThrow();
-            long boundMillis = own.step.kind().boundMillis() + startMillis;
+            long boundMillis =
+                    windows.stream()
+                                    .filter(all::meets)
+                                    .mapToLong(each -> each.step.kind().boundMillis())
+                                    .max()
+                                    .orElseThrow()
+                            + startMillis;
             bounds.put(i, Duration.ofMillis(waitMillis + (long) (boundMillis * slowness)));
         }
         return bounds;

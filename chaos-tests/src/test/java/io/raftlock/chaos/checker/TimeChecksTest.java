@@ -240,6 +240,32 @@ class TimeChecksTest {
         assertThat(gapBound(100, Map.of())).isEmpty();
     }
 
+    @Test
+    void theRecoveryFromAnEarlierFaultDoesNotCountAgainstTheNext() {
+        run.lock("A", "k", 10, 20);
+        run.fault(0, "wipe", "n1", 30, 100, "yes");
+        run.fault(1, "clock", "c1", 110, 120, "yes");
+        run.lock("A", "m", 130, 400);
+        run.phase(Phase.FINAL, 410);
+        assertThat(gapBound(50, Map.of(0, Duration.ofMillis(370)))).isEmpty();
+        // The first bound ends at 350, and then the second begins.
+        assertThat(gapBound(50, Map.of(0, Duration.ofMillis(320)))).hasSize(1);
+        assertThat(gapBound(49, Map.of(0, Duration.ofMillis(320)))).hasSize(2);
+    }
+
+    @Test
+    void anEarlierFaultIsNoExcuseOnceACallHasSucceeded() {
+        run.lock("A", "k", 10, 20);
+        run.fault(0, "wipe", "n1", 30, 100, "yes");
+        run.lock("A", "l", 40, 105);
+        run.fault(1, "clock", "c1", 110, 120, "yes");
+        run.lock("A", "m", 130, 400);
+        run.phase(Phase.FINAL, 410);
+        assertThat(gapBound(289, Map.of(0, Duration.ofSeconds(1))))
+                .singleElement()
+                .satisfies(one -> assertThat(one.what()).contains("(step 1)", "for 290 ms"));
+    }
+
     private List<Violation> gapBound(long millis, Map<Integer, Duration> byStep) {
         return new LivenessCheck()
                 .check(

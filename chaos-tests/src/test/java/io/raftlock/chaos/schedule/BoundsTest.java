@@ -56,6 +56,16 @@ class BoundsTest {
                 .containsExactly(Duration.ofSeconds(10 + 3), Duration.ofSeconds(8 + 3));
     }
 
+    @Test
+    void faultsThatOverlapShareTheLongestBound() {
+        assertThat(
+                        bounds(
+                                1,
+                                Step.of(0, FaultKind.HALVES, Role.ALL_NODES, 3_000),
+                                Step.of(2_000, FaultKind.CLIENT_KILL, Role.CLIENT, 1_000)))
+                .containsExactly(Duration.ofSeconds(3 + 10), Duration.ofSeconds(1 + 10));
+    }
+
     private static List<Duration> bounds(double slowness, Step... steps) {
         Schedule schedule = new Schedule(1, 3, List.of(), List.of(steps));
         return List.copyOf(new java.util.TreeMap<>(Bounds.of(schedule, slowness)).values());
