@@ -17,8 +17,8 @@ final class AsyncReleaseCheck extends Check {
     AsyncReleaseCheck() {
         super(
                 25,
-                "releases without waiting",
-                "no try fails because of a hold that its client has released without waiting",
+                "asynchronous releases",
+                "no try fails because of a hold that its client has released asynchronously",
                 "tries after such releases");
     }
 

@@ -23,7 +23,7 @@ final class BeliefCheck extends Check {
         super(
                 11,
                 "belief",
-                "no clients believe at the same time that they have holds that exclude each other",
+                "no two clients believe at the same time that they hold conflicting locks",
                 "holds seen by clients");
     }
 

@@ -19,8 +19,8 @@ final class CachedTakeCheck extends Check {
         super(
                 22,
                 "cached locks",
-                "a cached lock is taken within its hold, with a rising token that the log gave",
-                "takes");
+                "a cached lock is acquired within its hold, with an increasing token from the log",
+                "cached acquires");
     }
 
     @Override

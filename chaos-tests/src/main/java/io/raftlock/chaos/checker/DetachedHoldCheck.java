@@ -29,7 +29,7 @@ final class DetachedHoldCheck extends Check {
         super(
                 20,
                 "detached holds",
-                "a detached hold can be taken up until its time is over, and only once",
+                "a detached hold can be taken up until it expires, and only once",
                 "attempts to take up a hold");
     }
 

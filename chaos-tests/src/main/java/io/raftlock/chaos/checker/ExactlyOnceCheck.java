@@ -38,7 +38,7 @@ final class ExactlyOnceCheck extends Check {
         super(
                 6,
                 "exactly once",
-                "a request takes effect at most once, and retries get the same answer",
+                "a request takes effect at most once, and retries get the same response",
                 "requests");
     }
 

@@ -20,7 +20,7 @@ final class FailCheck extends Check {
     FailCheck() {
         super(
                 7,
-                "failed is failed",
+                "failures have no effect",
                 "a call that certainly failed leaves no hold, and a refused release has no effect",
                 "failed calls");
     }

@@ -21,7 +21,7 @@ public final class FencedStoreCheck extends Check {
         super(
                 4,
                 "fenced store",
-                "the store accepts no outdated token and loses no acknowledged update",
+                "the store accepts no stale token and loses no acknowledged update",
                 "store accesses");
     }
 

@@ -32,7 +32,7 @@ public final class LivenessCheck extends Check {
         super(
                 INVARIANT,
                 "liveness",
-                "no gap without an OK answer, and no call, is longer than its bound",
+                "calls succeed again soon after each fault, and every call returns in time",
                 "faults and calls");
     }
 

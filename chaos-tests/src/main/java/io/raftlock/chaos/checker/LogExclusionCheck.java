@@ -10,11 +10,7 @@ import java.util.List;
 /** At no position of the log does a lock have owners that exclude each other. */
 final class LogExclusionCheck extends Check {
     LogExclusionCheck() {
-        super(
-                1,
-                "exclusion",
-                "at no position of the log does a lock have owners that exclude each other",
-                "holds");
+        super(1, "exclusion", "no lock has conflicting owners at any log position", "holds");
     }
 
     @Override

@@ -17,8 +17,8 @@ final class LogOrderCheck extends Check {
     LogOrderCheck() {
         super(
                 2,
-                "answers fit the log",
-                "the log's order respects real time, and its replay gives the same answers",
+                "responses match the log",
+                "the log's order respects real time, and its replay gives the same responses",
                 "calls with a position in the log");
     }
 

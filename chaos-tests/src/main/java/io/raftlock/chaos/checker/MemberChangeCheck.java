@@ -24,7 +24,7 @@ final class MemberChangeCheck extends Check {
         super(
                 18,
                 "member changes",
-                "a change of the members is completed, and a removed node ends by itself",
+                "each membership change completes, and a removed node exits by itself",
                 "changes");
     }
 

@@ -14,8 +14,8 @@ final class RecallCheck extends Check {
         super(
                 23,
                 "recalls",
-                "no cached lock is taken after its recall has arrived",
-                "takes of holds that were recalled");
+                "no cached lock is acquired after its recall has arrived",
+                "cached acquires of recalled holds");
     }
 
     @Override

@@ -9,8 +9,8 @@ final class TokenOrderCheck extends Check {
     TokenOrderCheck() {
         super(
                 2,
-                "answers fit the tokens",
-                "the order of tokens explains all answers about each mutex",
+                "responses match the tokens",
+                "the order of tokens explains all responses about each mutex",
                 "operations");
     }
 

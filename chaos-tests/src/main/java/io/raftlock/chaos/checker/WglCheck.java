@@ -15,8 +15,8 @@ final class WglCheck extends Check {
     WglCheck() {
         super(
                 2,
-                "answers are linearizable",
-                "a search finds an order of calls that explains all answers about the busiest"
+                "responses are linearizable",
+                "a search finds an order of calls that explains all responses about the busiest"
                         + " mutexes",
                 "operations");
     }

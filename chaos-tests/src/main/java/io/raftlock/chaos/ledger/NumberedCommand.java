@@ -50,7 +50,7 @@ public final class NumberedCommand {
         return applications.get(0);
     }
 
-    /** Whether the request has been performed, so that retries get the same answer. */
+    /** Whether the request has been performed, so that retries get the same response. */
     boolean isPerformed() {
         return applications.stream().anyMatch(each -> !isPutOff(each.outcome()));
     }

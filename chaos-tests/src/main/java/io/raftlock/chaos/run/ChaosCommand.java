@@ -34,11 +34,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /** The command of {@code scripts/chaos}. */
 @Command(
         name = "chaos",
-        description = "Breaks a cluster of its own and checks what its clients saw.",
+        description = "Starts a cluster, injects faults and checks what its clients observed.",
         mixinStandardHelpOptions = true,
         footer =
-                "Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 invalid (proves nothing), 4 no"
-                        + " run.")
+                "Exit codes: 0 passed, 1 failed, 2 usage error, 3 invalid (not a meaningful test), 4 the harness failed.")
 public final class ChaosCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int INVALID = 3;
@@ -52,19 +51,19 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "How long faults go on in a random run (default: ${DEFAULT-VALUE}).")
+            description = "Duration of the faults in a random run (default: ${DEFAULT-VALUE}).")
     private int minutes = 10;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Nodes of the cluster: 3 or 5 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes: 3 or 5 (default: ${DEFAULT-VALUE}).")
     private int nodes = 3;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Seed of a random run. By default a new one is drawn and printed.")
+            description = "Seed of a random run. By default, one is chosen and printed.")
     private @Nullable Long seed;
 
     @Option(
@@ -82,7 +81,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--soak",
             paramLabel = "HOURS",
-            description = "Random runs in sequence until the time is over or one fails.")
+            description = "Repeat random runs for this long, or until one fails.")
     private @Nullable Double soakHours;
 
     @Option(
@@ -94,7 +93,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--server",
             paramLabel = "FOLDER",
-            description = "Folder with the jar and lib of another build to run as nodes.")
+            description = "Directory with the server jar and lib directory of another build.")
     private @Nullable Path server;
 
     @Option(
@@ -106,7 +105,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--judge",
             paramLabel = "FOLDER",
-            description = "Run nothing. Check the results of an earlier run again.")
+            description = "Check an earlier run again without running anything.")
     private @Nullable Path judged;
 
     @Option(
@@ -138,12 +137,11 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--sabotage",
             defaultValue = "",
             paramLabel = "NAME",
-            description = "Run nodes or clients with a planted bug. An unknown name lists all.")
+            description =
+                    "Run nodes or clients with a planted bug. An unknown name prints the list.")
     private String sabotage = "";
 
-    @Option(
-            names = "--unguarded",
-            description = "Use a store that accepts outdated fencing tokens.")
+    @Option(names = "--unguarded", description = "Use a store that accepts stale fencing tokens.")
     private boolean unguarded;
 
     /** Runs the command and ends the process. */
@@ -195,7 +193,7 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private void check() {
-        require(nodes == 3 || nodes == 5, "--nodes is 3 or 5, but was " + nodes);
+        require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5, but was " + nodes);
         require(
                 !resets
                         || (schedule == null
@@ -203,14 +201,14 @@ public final class ChaosCommand implements Callable<Integer> {
                                 && lostDisks == null
                                 && !smoke
                                 && !controls),
-                "--resets draws its own schedule, so it goes only with options of random runs");
-        require(minutes > 0, "--minutes is more than 0, but was " + minutes);
+                "--resets generates its own schedule, so it can only be combined with the options of random runs");
+        require(minutes > 0, "--minutes must be positive, but was " + minutes);
         require(
                 lostDisks == null || lostDisks > 0,
-                "--lost-disks is more than 0, but was " + lostDisks);
+                "--lost-disks must be positive, but was " + lostDisks);
         require(
                 sabotage.isEmpty() || Sabotage.names().contains(sabotage),
-                "no sabotage %s: there are %s".formatted(sabotage, Sabotage.names()));
+                "unknown planted bug %s; choose one of %s".formatted(sabotage, Sabotage.names()));
     }
 
     private void require(boolean holds, String message) {
@@ -228,7 +226,7 @@ public final class ChaosCommand implements Callable<Integer> {
         } catch (IllegalArgumentException unknown) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
-                    "--layout is netns or loopback, but was " + layoutName);
+                    "--layout must be netns or loopback, but was " + layoutName);
         }
     }
 
@@ -293,8 +291,7 @@ public final class ChaosCommand implements Callable<Integer> {
             next++;
         }
         out.printf(
-                "soak: %d runs, none failed, %d passed, %d prove nothing%n",
-                runs, passed, runs - passed);
+                "soak: %d runs, none failed, %d passed, %d invalid%n", runs, passed, runs - passed);
         out.printf("soak: the runs that passed %s%n", totals);
         return passed > 0 ? 0 : INVALID;
     }
@@ -316,7 +313,7 @@ public final class ChaosCommand implements Callable<Integer> {
         Set<FaultKind> kinds = TestBed.possible(layout, machine).kinds();
         if (!only.isEmpty()) {
             kinds.retainAll(only);
-            require(!kinds.isEmpty(), "this machine can do none of " + only);
+            require(!kinds.isEmpty(), "this machine supports none of these faults: " + only);
         }
         long millis = Duration.ofMinutes(minutes).toMillis();
         List<String> clients =
@@ -324,7 +321,7 @@ public final class ChaosCommand implements Callable<Integer> {
         if (resets) {
             require(
                     kinds.stream().anyMatch(FaultKind::onlyEndsConnections),
-                    "--resets needs a kind of fault that only ends connections, but there are "
+                    "--resets needs a kind of fault that only ends connections, but the selected faults are "
                             + kinds);
             return Schedules.drawResets(from, nodes, clients, kinds, millis)
                     .withTls(tls != null && tls);

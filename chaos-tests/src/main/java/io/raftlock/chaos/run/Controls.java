@@ -113,7 +113,7 @@ final class Controls {
         boolean isPossible =
                 schedule.steps().stream().allMatch(step -> possible.kinds().contains(step.kind()));
         if (!isPossible) {
-            out.printf("control left out: %s: %s%n", control, possible.missing());
+            out.printf("control skipped: %s: %s%n", control, possible.missing());
         }
         return isPossible;
     }
@@ -131,7 +131,7 @@ final class Controls {
                         machine,
                         out);
         out.printf(
-                "control: %s: %s, must be FAILED by one of %s; seed %d, %d s, broken invariants"
+                "control: %s: %s, must be FAILED by one of %s; seed %d, %d s, violated invariants"
                         + " %s, %s%n",
                 control,
                 result.verdict(),

@@ -125,7 +125,8 @@ public final class Sabotage {
     static void compile(String name, Path folder) throws IOException {
         if (!names().contains(name)) {
             throw new IllegalArgumentException(
-                    "no sabotage %s: there are %s".formatted(name, String.join(", ", names())));
+                    "unknown planted bug %s; choose one of %s"
+                            .formatted(name, String.join(", ", names())));
         }
         Path sources = Path.of(System.getProperty(SOURCES_PROPERTY, DEFAULT_SOURCES));
         for (SourceChange change :

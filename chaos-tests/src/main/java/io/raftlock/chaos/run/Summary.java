@@ -24,8 +24,8 @@ final class Summary {
      */
     static String of(Judgement judgement, Set<Integer> broken, Stalls stalls, Path folder) {
         List<String> lines = new ArrayList<>();
-        lines.add(
-                "%s, broken invariants %s, see %s".formatted(judgement.verdict(), broken, folder));
+        String violated = broken.isEmpty() ? "" : ", violated invariants " + broken;
+        lines.add("%s%s, see %s".formatted(judgement.verdict(), violated, folder));
         List<Judgement.Result> failed =
                 judgement.results().stream().filter(each -> !each.checked().passed()).toList();
         int each = Math.max(1, MOST_VIOLATIONS / Math.max(1, failed.size()));

@@ -57,7 +57,7 @@ class SummaryTest {
                                         result(liveness(), 7, "nobody\ngot anywhere")),
                                 List.of()))
                 .containsExactly(
-                        "FAILED, broken invariants [14], see " + FOLDER,
+                        "FAILED, violated invariants [14], see " + FOLDER,
                         "  14 liveness (7 found): nobody got anywhere 1",
                         "  14 liveness (7 found): nobody got anywhere 2",
                         "  14 liveness (7 found): nobody got anywhere 3",
@@ -71,7 +71,7 @@ class SummaryTest {
                 .contains("  proves nothing: no LOCK was OK")
                 .first()
                 .asString()
-                .startsWith("INVALID, broken invariants []");
+                .startsWith("INVALID, see ");
     }
 
     @Test
