@@ -28,6 +28,9 @@ public final class LivenessCheck extends Check {
      */
     static final Duration MOST_ALLOWED = Duration.ofSeconds(10);
 
+    /** How far the window of a fault reaches into the next fault. Shorter than any bound. */
+    private static final Duration SHARED = Duration.ofSeconds(1);
+
     LivenessCheck() {
         super(
                 INVARIANT,
@@ -82,6 +85,7 @@ public final class LivenessCheck extends Check {
                 fault.ended() == null
                         ? lastNanos
                         : Math.min(lastNanos, fault.endedNanos() + recoveryNanos);
+        endNanos = Math.min(endNanos, takenOverNanos(fault, history));
         long fromNanos =
                 Math.max(fault.beganNanos(), earlierRecoveryNanos(fault, answers, evidence));
         return new Window(Math.min(fromNanos, endNanos), endNanos);
@@ -105,6 +109,21 @@ public final class LivenessCheck extends Check {
             }
         }
         return latest;
+    }
+
+    /**
+     * Returns when a gap stops counting against a fault because the next fault has begun. This
+     * shortens the window of a fault that began late.
+     */
+    private static long takenOverNanos(FaultInterval fault, RunHistory history) {
+        return history.faults().stream()
+                .filter(
+                        later ->
+                                !later.targets().isEmpty()
+                                        && later.beganNanos() > fault.endedNanos())
+                .mapToLong(later -> later.beganNanos() + SHARED.toNanos())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static int firstFrom(long nanos, long[] answers) {

@@ -60,7 +60,7 @@ final class DiskFaults {
         if (host.disk().isEmpty()) {
             return slow(List.of(host), hold);
         }
-        // A step that had to wait for a leader ends late, and can overlap the next disk fault.
+        // In a schedule that was written by hand, disk faults can overlap.
         LoopDisk disk = host.disk().get();
         return disk.isRunning() ? new Frozen(disk) : () -> "";
     }

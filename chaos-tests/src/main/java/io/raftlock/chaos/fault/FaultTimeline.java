@@ -23,7 +23,8 @@ public final class FaultTimeline {
     /** Kind of the events that report that a fault could not begin or end. */
     public static final String TOOL_FAILED = "fault-failed";
 
-    private static final long LEADER_BOUND_NANOS = 3_000_000_000L;
+    /** How long a step waits for a leader or for another disk fault before it is skipped. */
+    private static final long MOST_WAIT_NANOS = 3_000_000_000L;
 
     /** How long a fault without an effect may continue after its planned end. */
     private static final long MOST_LATE_NANOS = 30_000_000_000L;
@@ -48,7 +49,11 @@ public final class FaultTimeline {
         }
     }
 
-    private record Planned(int number, Step step, long atNanos) {}
+    private record Planned(int number, Step step, long atNanos) {
+        boolean endsBefore(Planned other) {
+            return other.atNanos - atNanos >= step.holdMillis() * NANOS_PER_MILLI;
+        }
+    }
 
     private record Running(Planned planned, Targets targets, ActiveFault active, long untilNanos) {
         boolean isOver(long nowNanos) {
@@ -122,12 +127,12 @@ public final class FaultTimeline {
         left.forEach(this::end);
     }
 
-    /** Begins a fault. Returns false if it must wait for a leader. */
+    /** Begins a fault. Returns false if it must wait. */
     private boolean begin(Planned next, long nowNanos) {
         Standing now = standing.get();
         Optional<Targets> targets = now.view().of(next.step.role(), next.step.pick());
-        if (targets.isEmpty()) {
-            if (nowNanos - next.atNanos < LEADER_BOUND_NANOS) {
+        if (targets.isEmpty() || isBehindDiskFault(next)) {
+            if (nowNanos - next.atNanos < MOST_WAIT_NANOS) {
                 return false;
             }
             reportBeginning(next, nowNanos, "", now);
@@ -143,6 +148,17 @@ public final class FaultTimeline {
             failed(next, failure);
         }
         return true;
+    }
+
+    /**
+     * Whether a disk fault would overlap one that should have ended. The earlier one could then not
+     * restore its disk.
+     */
+    private boolean isBehindDiskFault(Planned next) {
+        return next.step.kind().isOfDisks()
+                && running.stream()
+                        .map(Running::planned)
+                        .anyMatch(other -> other.step.kind().isOfDisks() && other.endsBefore(next));
     }
 
     private void end(Running one) {

@@ -41,10 +41,9 @@ final class ProcessFaults {
 
     /** Kills running processes. Resumes suspended ones first, because they could not exit. */
     void end(List<FaultTools> hosts) {
-        for (FaultTools host : running(hosts)) {
-            thaw(host);
-            host.victim().kill();
-        }
+        // Also the disk of a node that is down: the caller may write to it, and would block.
+        hosts.forEach(this::thaw);
+        running(hosts).forEach(host -> host.victim().kill());
     }
 
     /** Starts stopped processes. */

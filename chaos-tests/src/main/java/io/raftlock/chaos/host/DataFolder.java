@@ -65,9 +65,7 @@ public final class DataFolder {
                 () -> {
                     Folders.delete(folder);
                     Files.createDirectories(folder);
-                    try (FileChannel parent = FileChannel.open(folder.resolveSibling(""))) {
-                        parent.force(true);
-                    }
+                    syncParent();
                 });
         isLost = true;
         isNew = true;
@@ -94,7 +92,10 @@ public final class DataFolder {
         return !isLost && !isNew;
     }
 
-    /** Puts back what was lost, in place of whatever the node has written since. */
+    /**
+     * Puts back what was lost, in place of whatever the node has written since. Returns when a
+     * power failure cannot undo that.
+     */
     public void restore() {
         if (!isLost || isNew) {
             return;
@@ -108,8 +109,15 @@ public final class DataFolder {
                         Folders.delete(misspelt);
                         rename(misspelt, folder);
                     }
+                    syncParent();
                 });
         isLost = false;
+    }
+
+    private void syncParent() throws IOException {
+        try (FileChannel parent = FileChannel.open(folder.resolveSibling(""))) {
+            parent.force(true);
+        }
     }
 
     private void lose(Unchecked.Action how) {

@@ -266,6 +266,17 @@ class TimeChecksTest {
                 .satisfies(one -> assertThat(one.what()).contains("(step 1)", "for 290 ms"));
     }
 
+    @Test
+    void theOutageOfALaterFaultDoesNotCountAgainstTheOneBefore() {
+        run.fault(0, "clock", "c1", 30, 100, "yes");
+        run.lock("A", "k", 10, 200);
+        run.fault(1, "kill", "n1", 200, 5_000, "yes");
+        run.lock("A", "m", 300, 6_000);
+        run.phase(Phase.FINAL, 6_010);
+        assertThat(gapBound(2_000, Map.of(1, Duration.ofMillis(5_800)))).isEmpty();
+        assertThat(gapBound(2_000, Map.of(1, Duration.ofMillis(5_799)))).hasSize(1);
+    }
+
     private List<Violation> gapBound(long millis, Map<Integer, Duration> byStep) {
         return new LivenessCheck()
                 .check(

@@ -116,6 +116,38 @@ class FaultTimelineTest {
         assertThat(done).containsExactly("KILL of n1 at 0", "end of KILL");
     }
 
+    @Test
+    void aDiskFaultWaitsForOneThatIsLate() {
+        isDone = false;
+        FaultTimeline timeline = timeline(lostDiskThenPowerCut(100));
+        run(timeline, 1_000);
+        isDone = true;
+        run(timeline, 1_010);
+        assertThat(done)
+                .containsExactly(
+                        "WIPED_DISK of n1 at 0", "end of WIPED_DISK", "POWER_CUT of n1 at 1010");
+    }
+
+    @Test
+    void aDiskFaultIsSkippedIfTheOneBeforeItIsMuchTooLate() {
+        isDone = false;
+        run(timeline(lostDiskThenPowerCut(100)), 40_000);
+        assertThat(done).containsExactly("WIPED_DISK of n1 at 0", "end of WIPED_DISK");
+    }
+
+    @Test
+    void diskFaultsOverlapIfTheScheduleSaysSo() {
+        run(timeline(lostDiskThenPowerCut(50)), 60);
+        assertThat(done).containsExactly("WIPED_DISK of n1 at 0", "POWER_CUT of n1 at 50");
+    }
+
+    private static Step[] lostDiskThenPowerCut(int afterMillis) {
+        return new Step[] {
+            Step.of(0, FaultKind.WIPED_DISK, Role.LEADER, 100),
+            Step.of(afterMillis, FaultKind.POWER_CUT, Role.LEADER, 100)
+        };
+    }
+
     private boolean mayBeAbandoned = true;
     private boolean isDone = true;
     private long nowMillis;

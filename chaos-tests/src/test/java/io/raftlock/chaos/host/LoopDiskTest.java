@@ -149,4 +149,17 @@ class LoopDiskTest {
             throw new UncheckedIOException(e);
         }
     }
+
+    @Test
+    void aRestoredDataDirectorySurvivesAPowerCut() throws Exception {
+        Path data = Files.createDirectory(disk.folder().resolve("data"));
+        write(data.resolve("log"), "kept", true);
+        DataFolder lost = new DataFolder(data, folder.resolve("node.yaml"));
+        lost.wipe();
+        syncFolder();
+        lost.restore();
+        disk.powerOff();
+        disk.remount();
+        assertThat(data.resolve("log")).hasContent("kept");
+    }
 }
