@@ -11,6 +11,7 @@ import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.DurationText;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Census;
@@ -19,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -80,6 +85,41 @@ final class FoundingOptions {
     void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
         requireNoneRunning(config, census);
+        warnOfSilent(census, output);
+    }
+
+    /**
+     * Asks the members that a backup names at addresses that the configuration lacks.
+     *
+     * @throws CommandException if one is running
+     */
+    void requireNoneRunning(NodeConfig config, Snapshot backup, Output output)
+            throws NodeStartException {
+        List<String> configured =
+                config.server().members().stream().map(member -> member.raft().toString()).toList();
+        List<MemberRecord> unlisted =
+                backup.membership().all().stream()
+                        .filter(member -> !configured.contains(member.raftAddress()))
+                        .toList();
+        if (unlisted.isEmpty()) {
+            return;
+        }
+        Census census = GroupSetup.census(config, unlisted);
+        List<String> running = new ArrayList<>(census.running());
+        if (!ignoresUnresponsive) {
+            running.addAll(census.unresponsive());
+        }
+        if (!running.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    ("the cluster that the backup was taken from may still be running on %s, and a second one would grant the same"
+                                    + " locks: stop all its nodes first or, to test the backup beside it, add --ignore-backup-members")
+                            .formatted(String.join(" and ", running)));
+        }
+        warnOfSilent(census, output);
+    }
+
+    private static void warnOfSilent(Census census, Output output) {
         for (String node : census.silent()) {
             output.err()
                     .printf(
@@ -171,11 +211,29 @@ final class FoundingOptions {
                     "Do not repeat this command on %s: start them with empty data directories, and they will be added.%n",
                     others);
         }
+        warnOfOwner(config.dataDir(), output);
         output.printIfJson(
                 json(config, "founded")
                         .put("oldDataDir", kept.map(Path::toString).orElse(null))
                         .put("tokensAbove", Long.toString(epochBase))
                         .put("graceMillis", graceMillis));
+    }
+
+    /** Warns if root has written into the directory of a service, whose node could not start. */
+    private static void warnOfOwner(Path dataDir, Output output) {
+        Path directory = dataDir.toAbsolutePath();
+        try {
+            String expected = Files.getOwner(directory.resolveSibling("")).getName();
+            if (Files.getOwner(directory).getName().equals("root") && !expected.equals("root")) {
+                output.err()
+                        .printf(
+                                "raft-lock: the new data belongs to root: if the node runs as %s, run \"chown -R %s: %s\" first%n",
+                                expected, expected, directory);
+                output.err().flush();
+            }
+        } catch (IOException | UnsupportedOperationException unknown) {
+            // The node reports a directory that it cannot write.
+        }
     }
 
     private static ObjectNode json(ServerConfig config, String outcome) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
@@ -38,6 +39,12 @@ final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup, or - for standard input.")
     private @Nullable Path file;
 
+    @Option(
+            names = "--ignore-backup-members",
+            description =
+                    "Contact only the configured members, not those that the backup names. Use it to test a backup at other addresses while its cluster is running.")
+    private boolean ignoresBackupMembers;
+
     @Override
     public Integer call() {
         FoundingOptions given = Objects.requireNonNull(options);
@@ -55,6 +62,9 @@ final class RestoreCommand implements Callable<Integer> {
                 }
                 requireEmpty(founder, config);
                 given.requireNoneRunning(node, output);
+                if (!ignoresBackupMembers) {
+                    given.requireNoneRunning(node, backup.state(), output);
+                }
                 output.prose().printf("The backup was taken at %s.%n", backup.taken());
                 FoundingOptions.list(copy, output);
                 FoundingOptions.found(config, founder, copy, epochBase, output);

@@ -37,7 +37,7 @@ final class RestoredContents {
 
     List<String> lines() {
         return List.of(
-                "All %d sessions end, and %d locks become free. The following are restored as of the backup, even if"
+                "All %d sessions end, and %d locks become free. The following are restored as they were saved, even if"
                                 .formatted(
                                         copy.sessions().size(),
                                         copy.locks().size() - reservations.size())

@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Tuning;
@@ -28,6 +29,14 @@ public final class GroupSetup {
     public static Census census(NodeConfig config) throws NodeStartException {
         try (NodeTls tls = tls(config)) {
             return Census.take(settings(config, tls));
+        }
+    }
+
+    /** Like {@link #census(NodeConfig)}, but asks only the given members. */
+    public static Census census(NodeConfig config, List<MemberRecord> members)
+            throws NodeStartException {
+        try (NodeTls tls = tls(config)) {
+            return Census.take(settings(config, tls), members);
         }
     }
 

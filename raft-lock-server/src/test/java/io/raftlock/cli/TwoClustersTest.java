@@ -1,6 +1,7 @@
 package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.cli.Machines.Machine;
 import io.raftlock.client.LockGrant;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +64,41 @@ class TwoClustersTest {
         shell = n1.shell();
         assertThat(shell.run("restore", backup)).isZero();
         assertThat(shell.err()).contains("no answer from n2", "no answer from n3");
+    }
+
+    @Test
+    void restoreIsRefusedWhileAMemberRunsThatOnlyTheBackupNames() throws IOException {
+        Await.until(
+                "the members are recorded", Patience.LONG, () -> n1.run("members", "list") == 0);
+        assertThat(n1.run("backup", backup, "--force")).isZero();
+        Machine n4 = machines.get(4);
+        Files.write(
+                n4.config,
+                Files.readAllLines(n4.config).stream()
+                        .filter(line -> !line.matches(".*[{]id: n[123],.*"))
+                        .toList());
+        CapturedProgram shell = n4.shell();
+        assertThat(shell.run("restore", backup)).isEqualTo(2);
+        assertThat(shell.err()).contains("n2 at " + n2.raft, "--ignore-backup-members");
+        assertThat(n4.cluster()).isEmpty();
+
+        assertThat(n4.run("restore", backup, "--ignore-backup-members")).isZero();
+        assertThat(n4.cluster()).isNotEmpty();
+    }
+
+    @Test
+    void restoreWarnsIfRootOwnsTheDataOfAService() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"));
+        machines.configured().forEach(Machine::wipe);
+        Files.setOwner(
+                n1.data.getParent(),
+                n1.data
+                        .getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName("nobody"));
+        CapturedProgram shell = n1.shell();
+        assertThat(shell.run("restore", backup)).isZero();
+        assertThat(shell.err()).contains("chown -R nobody: " + n1.data);
     }
 
     @Test

@@ -46,6 +46,19 @@ public record Census(
         for (MemberRecord member : saved(settings).members()) {
             add(nodes, member.id(), member.raftAddress());
         }
+        return take(settings, nodes);
+    }
+
+    /** Asks only the given members. Changes nothing. */
+    public static Census take(GroupSettings settings, List<MemberRecord> members)
+            throws NodeStartException {
+        Map<String, Endpoint> nodes = new TreeMap<>();
+        members.forEach(member -> add(nodes, member.id(), member.raftAddress()));
+        return take(settings, nodes);
+    }
+
+    private static Census take(GroupSettings settings, Map<String, Endpoint> nodes)
+            throws NodeStartException {
         // Without an id, so that nobody takes this for a member that has lost its disk.
         String stranger = new Introduction(settings.cluster(), "", false, nothing()).text();
         try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
