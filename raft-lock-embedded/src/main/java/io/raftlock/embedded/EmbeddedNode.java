@@ -131,7 +131,10 @@ public final class EmbeddedNode implements AutoCloseable {
          * session.min-ttl}.
          */
         public Builder option(String key, String value) {
-            options.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
+            options.put(
+                    Objects.requireNonNull(key, "key"),
+                    Objects.requireNonNull(
+                            value, () -> "the value of the option " + key + " is null"));
             return this;
         }
 
@@ -160,7 +163,8 @@ public final class EmbeddedNode implements AutoCloseable {
          * Starts the node, and returns once it is running. A new cluster is bootstrapped when all
          * its members have been started; this method does not wait for them.
          *
-         * @throws EmbeddedNodeException if a setting is wrong or the node cannot start
+         * @throws EmbeddedNodeException if the node cannot start. Its cause is an {@link
+         *     IllegalArgumentException} if a setting is unknown, missing or malformed
          */
         public EmbeddedNode start() {
             TemporaryNode temporary = isTemporary ? TemporaryNode.create() : null;

@@ -202,6 +202,10 @@ class EmbeddedNodeIT {
         assertThatThrownBy(
                         EmbeddedNode.builder().temporary().option("session.min-tll", "1s")::start)
                 .isInstanceOf(EmbeddedNodeException.class)
+                .hasCauseInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("session.min-tll: unknown key, expected one of admin-");
+        assertThatThrownBy(
+                        () -> builder.option("admin-secret", System.getenv("RAFT_LOCK_TEST_UNSET")))
+                .hasMessage("the value of the option admin-secret is null");
     }
 }

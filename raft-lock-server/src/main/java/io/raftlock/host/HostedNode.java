@@ -2,6 +2,7 @@ package io.raftlock.host;
 
 import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.FatalHandler;
@@ -57,15 +58,24 @@ public final class HostedNode {
      *
      * @param options as {@link ConfigOptions} reads them
      * @param failed told what has happened, once, if the node has ended by itself
+     * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do
      */
     public static HostedNode start(
             Map<String, String> options, BiConsumer<String, Throwable> failed) throws Exception {
-        NodeConfig config = ConfigOptions.readNode(options);
+        NodeConfig config = read(options);
         Preflight.check(config);
         HostedNode node = new HostedNode(config, failed);
         node.start();
         return node;
+    }
+
+    private static NodeConfig read(Map<String, String> options) {
+        try {
+            return ConfigOptions.readNode(options);
+        } catch (ConfigException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
     }
 
     private void start() throws Exception {

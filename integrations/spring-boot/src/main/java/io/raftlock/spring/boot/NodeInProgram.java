@@ -12,8 +12,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import java.nio.file.Path;
 
 /**
- * The node inside this program. If it fails, at the start or later, the program goes on with the
- * other nodes: the failure is logged, published as an event, and shown by the health endpoint.
+ * The node inside this application. If it fails, at startup or later, the application continues
+ * with the other nodes: the failure is logged, published as an event, and shown by the health
+ * endpoint. An invalid setting fails the startup instead, because the other instances probably have
+ * it too.
  */
 final class NodeInProgram implements SmartInitializingSingleton, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeInProgram.class);
@@ -43,6 +45,10 @@ final class NodeInProgram implements SmartInitializingSingleton, AutoCloseable {
         try {
             return builder.start();
         } catch (EmbeddedNodeException thrown) {
+            if (thrown.getCause() instanceof IllegalArgumentException) {
+                throw new IllegalArgumentException(
+                        "raft-lock.embedded is invalid: " + thrown.getMessage(), thrown);
+            }
             failed(thrown);
             return null;
         }

@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.embedded.EmbeddedNodeException;
@@ -49,9 +50,11 @@ class EmbeddedNodeTest {
         }
     }
 
-    private static ConfigurableApplicationContext start(Class<?> program, Path directory) {
+    private static ConfigurableApplicationContext start(
+            Class<?> program, Path directory, String... properties) {
         LoopbackPorts ports = new LoopbackPorts();
         return new SpringApplicationBuilder(program)
+                .properties(properties)
                 .run(
                         "--server.port=0",
                         "--management.endpoint.health.show-details=always",
@@ -85,5 +88,18 @@ class EmbeddedNodeTest {
                     .contains("\"node\":\"n1 has failed: ", file.toString());
             assertThat(ActuatorTest.health(program, "/raftLockNode")).contains("OUT_OF_SERVICE");
         }
+    }
+
+    @Test
+    void anInvalidSettingFailsTheStartup() {
+        assertThatThrownBy(
+                        () ->
+                                start(
+                                                Listener.class,
+                                                folder,
+                                                "raft-lock.embedded.options[admin-secret]=")
+                                        .close())
+                .hasMessageContaining(
+                        "raft-lock.embedded is invalid: admin-secret: found 0 characters");
     }
 }
