@@ -5,8 +5,11 @@ import org.eclipse.aether.RepositorySystemSession;
 import org.eclipse.aether.SyncContext;
 import org.eclipse.aether.spi.synccontext.SyncContextFactory;
 import org.eclipse.sisu.Priority;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 import javax.inject.Inject;
@@ -22,6 +25,7 @@ import javax.inject.Singleton;
 @Singleton
 @Priority(10)
 public final class RaftLockSyncContextFactory implements SyncContextFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLockSyncContextFactory.class);
     private static final String FACTORY = "aether.syncContext.named.factory";
     private static final String NAME_MAPPER = "aether.syncContext.named.nameMapper";
 
@@ -35,6 +39,27 @@ public final class RaftLockSyncContextFactory implements SyncContextFactory {
     @Inject
     public RaftLockSyncContextFactory(Map<String, SyncContextFactory> factories) {
         this.factories = factories;
+        warnOfMissingEndpoints();
+    }
+
+    /** Other settings without endpoints suggest a misspelling, which would go unnoticed. */
+    private static void warnOfMissingEndpoints() {
+        List<String> others =
+                System.getProperties().stringPropertyNames().stream()
+                        .filter(
+                                name ->
+                                        name.startsWith("raft-lock.")
+                                                && !name.equals(
+                                                        RaftLockNamedLockFactory
+                                                                .ENDPOINTS_PROPERTY))
+                        .sorted()
+                        .toList();
+        if (!others.isEmpty() && RaftLockNamedLockFactory.endpoints().isBlank()) {
+            LOG.warn(
+                    "this build does not use the raft-lock cluster, because {} is not set; check the spelling of {}",
+                    RaftLockNamedLockFactory.ENDPOINTS_PROPERTY,
+                    String.join(", ", others));
+        }
     }
 
     @Override

@@ -121,8 +121,24 @@ class MavenBuildsIT {
         }
     }
 
-    /** Lays out a project that the build installs. */
+    @Test
+    void aMisspelledEndpointsPropertyIsReported() throws IOException {
+        try (ServerProcess build = build("maven-3", "misspelled", "raft-lock.endpoint")) {
+            build.start();
+            assertThat(build.awaitExit(BOUND)).as(build::log).isZero();
+            assertThat(build.log())
+                    .contains(
+                            "raft-lock.endpoints is not set; check the spelling of raft-lock.endpoint");
+        }
+    }
+
     private static ServerProcess build(String maven, String version) throws IOException {
+        return build(maven, version, "raft-lock.endpoints");
+    }
+
+    /** Lays out a project that the build installs. */
+    private static ServerProcess build(String maven, String version, String endpointsProperty)
+            throws IOException {
         Path project = Files.createDirectories(FOLDER.resolve("project-" + version));
         Files.writeString(project.resolve("pom.xml"), POM.formatted(version));
         return new ServerProcess(
@@ -133,7 +149,7 @@ class MavenBuildsIT {
                         "--settings=" + FOLDER.resolve("settings.xml"),
                         "-Dmaven.repo.local=" + REPOSITORY,
                         "-Dmaven.ext.class.path=" + extension(),
-                        "-Draft-lock.endpoints=" + String.join(",", cluster.endpoints()),
+                        "-D" + endpointsProperty + "=" + String.join(",", cluster.endpoints()),
                         "install"),
                 project.resolve("build.log"));
     }
