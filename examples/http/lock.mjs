@@ -36,7 +36,7 @@ export class RaftLock {
   #ended = new AbortController();
 
   constructor(urls, name, { waitMillis = Infinity, ttlMillis = 30_000 } = {}) {
-    this.#urls = urls;
+    this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#name = name;
     this.#waitMillis = waitMillis;
     this.#ttlMillis = ttlMillis;

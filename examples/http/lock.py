@@ -46,7 +46,8 @@ class RaftLock:
                  wait: float = math.inf, ttl: float = 30,
                  on_lost: Callable[[], object] = lambda: None) -> None:
         self.token = 0
-        self._urls, self._name, self._on_lost = urls, name, on_lost
+        self._urls = [url.rstrip("/") for url in urls]
+        self._name, self._on_lost = name, on_lost
         self._wait, self._ttl = wait, ttl
         self._node = 0
         self._session = ""
