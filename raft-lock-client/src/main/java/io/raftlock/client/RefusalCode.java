@@ -11,7 +11,8 @@ public enum RefusalCode {
     /** The lock's queue is full. */
     QUEUE_FULL,
     /**
-     * The name is in use as another kind of lock, or as a semaphore with another number of permits.
+     * The name is in use as another kind of lock, as a semaphore with a different number of
+     * permits, or as a latch with a different count.
      */
     WRONG_KIND,
     /** A reader asked for the write lock while another reader is waiting for it. */

@@ -24,6 +24,9 @@ public final class FailureText {
     /** "HTTP", the first bytes of every HTTP response. */
     private static final int HTTP_BYTES = 0x48545450;
 
+    /** "-ERR", the first bytes of an error of the Redis protocol. */
+    private static final int REDIS_BYTES = 0x2d455252;
+
     private FailureText() {}
 
     /** Describes an answer other than the expected one. */
@@ -52,6 +55,9 @@ public final class FailureText {
             return WRONG_PORT
                     + ": it speaks HTTP, as the admin or API address of a node does"
                     + ADVICE;
+        }
+        if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == REDIS_BYTES) {
+            return WRONG_PORT + ": it speaks the Redis protocol" + ADVICE;
         }
         if (!isEncrypted && bytes.isReadable() && bytes.getByte(start) == TLS_ALERT) {
             return "speaks TLS, which this client is not configured for; call tls(...) on the"

@@ -106,14 +106,19 @@ final class LeaderSearch {
 
     /** Explains why the leader was not found. */
     String failure() {
-        String problem =
-                named != null && retryNanos.containsKey(named)
-                        ? ("the leader at %s is unreachable, so make that address reachable or, behind"
-                                        + " a load balancer, turn off session affinity: ")
-                                .formatted(named)
-                        : "there is no leader, so check that a majority of the members is running: ";
         return obstacles.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
-                .collect(Collectors.joining(", ", problem, ""));
+                .collect(Collectors.joining(", ", problem(), ""));
+    }
+
+    private String problem() {
+        if (named != null && retryNanos.containsKey(named)) {
+            return ("the leader at %s is unreachable, so make that address reachable or, behind"
+                            + " a load balancer, turn off session affinity: ")
+                    .formatted(named);
+        }
+        return retryNanos.keySet().containsAll(obstacles.keySet())
+                ? "no node answers, so start them or correct the addresses or TLS options: "
+                : "there is no leader, so check that a majority of the members is running: ";
     }
 }

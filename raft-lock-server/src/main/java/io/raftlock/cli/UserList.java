@@ -18,7 +18,7 @@ record UserList(List<User> users) {
         if (users.isEmpty()) {
             return List.of("there are no users: everyone may use all locks");
         }
-        TextTable table = new TextTable(List.of("USER", "SHOWS", "MAY"), List.of());
+        TextTable table = new TextTable(List.of("USER", "CREDENTIAL", "MAY"), List.of());
         for (User user : users) {
             table.add(List.of(user.name(), shown(user), rights(user)));
         }

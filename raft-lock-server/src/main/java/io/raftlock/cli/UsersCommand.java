@@ -213,7 +213,21 @@ final class UsersCommand {
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users revoke billing acquire orders/")
     int revoke(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {
+        boolean isGranted =
+                leader.list().stream()
+                        .anyMatch(
+                                user ->
+                                        user.name().equals(its.name)
+                                                && user.rights().contains(its.right()));
         leader.change(new UserChange.Revoke(its.name, its.right()));
+        if (!isGranted) {
+            leader.output
+                    .err()
+                    .printf(
+                            "raft-lock: %s did not have this right, so nothing was revoked: the prefix must be exactly as it was granted%n",
+                            PrintableText.quoted(its.name));
+            leader.output.err().flush();
+        }
         return showRights(leader, its.name);
     }
 

@@ -90,7 +90,7 @@ class UsersCommandTest {
         assertThat(users("list")).isZero();
         assertThat(program.out().lines().map(line -> line.replaceAll(" +", " ").strip()))
                 .containsExactly(
-                        "USER SHOWS MAY",
+                        "USER CREDENTIAL MAY",
                         "billing secret acquire \"orders/\"",
                         "ops secret administer everything");
 
@@ -126,6 +126,19 @@ class UsersCommandTest {
         assertThat(users("remove", "billing")).isZero();
         assertThat(users("remove", "ops")).isEqualTo(2);
         assertThat(program.err()).contains("is the last who may administer");
+    }
+
+    @Test
+    void revokingARightThatWasNotGrantedIsReported() throws Exception {
+        add("ops");
+        add("billing");
+        assertThat(users("grant", "billing", "acquire", "orders/")).isZero();
+        assertThat(users("revoke", "billing", "acquire", "orders")).isZero();
+        assertThat(program.err()).contains("nothing was revoked");
+        assertThat(program.out()).contains("may acquire \"orders/\"");
+        assertThat(users("revoke", "billing", "acquire", "orders/")).isZero();
+        assertThat(program.err()).isEmpty();
+        assertThat(program.out()).contains("may do nothing");
     }
 
     @Test

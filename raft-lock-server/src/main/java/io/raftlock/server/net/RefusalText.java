@@ -65,7 +65,7 @@ final class RefusalText {
             case TOO_MANY_REQUESTS -> "the session has too many unacknowledged requests";
             case TOO_MANY_SESSIONS -> "the cluster has the maximum number of sessions";
             case WRONG_KIND ->
-                    "the name is in use as another kind of lock, or with another number of permits";
+                    "the name is in use as another kind of lock, or with a different number of permits or count";
             case DEADLOCK -> "waiting would close a cycle of owners that wait for each other";
             case UPGRADE_NOT_ALLOWED -> "a read lock cannot be upgraded to the write lock";
             case LIMIT_REACHED -> "the cluster has reached its limit for entries of this kind";

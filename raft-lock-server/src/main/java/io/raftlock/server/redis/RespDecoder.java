@@ -46,6 +46,10 @@ final class RespDecoder extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (isBroken) {
             in.skipBytes(in.readableBytes());
+        } else if (wordsLeft == 0 && in.getByte(in.readerIndex()) == 0) {
+            // The first byte of a frame of the Java client, which would wait for a line end in
+            // vain.
+            throw broken("this is the Redis port, and the request is binary");
         } else if (wordsLeft == 0) {
             begin(readLine(in), out);
         } else if (wordBytes == NO_LENGTH) {

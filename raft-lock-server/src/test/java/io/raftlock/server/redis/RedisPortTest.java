@@ -2,6 +2,7 @@ package io.raftlock.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.FencingToken;
@@ -223,6 +224,17 @@ class RedisPortTest {
         }
         assertThat(refused).hasSize(101).allMatch(reply -> reply.toString().contains("not run"));
         held.release();
+    }
+
+    @Test
+    void aJavaClientIsToldThatItHasTheWrongPort() {
+        try (RaftLockClient misled =
+                RaftLockClient.builder()
+                        .endpoints("127.0.0.1:" + cluster.port(cluster.follower(1)))
+                        .build()) {
+            assertThatThrownBy(() -> misled.ping(Duration.ofSeconds(2)))
+                    .hasMessageContaining("it speaks the Redis protocol");
+        }
     }
 
     @Test

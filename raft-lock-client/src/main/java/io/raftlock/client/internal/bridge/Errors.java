@@ -104,8 +104,8 @@ public final class Errors {
 
     private static String advice(Response.Refused refused) {
         if (refused.code() == ErrorCode.WRONG_KIND) {
-            return "; use a name for one kind of lock only, and a semaphore with the same number of"
-                    + " permits everywhere";
+            return "; use a name for one kind of lock only, a semaphore with the same number of"
+                    + " permits everywhere, and a latch with the same count";
         }
         return refused.code() == ErrorCode.UPGRADE_NOT_ALLOWED
                 ? " while another reader waits for that; release the read lock first"

@@ -39,7 +39,7 @@ final class Newcomers implements AutoCloseable {
         Introduction found = answer.introduction();
         if (found == null) {
             return no(
-                    "no new node answers at %s (%s): start %s there with an empty data directory, and try again"
+                    "no new node answers at %s (%s): start %s there with an empty data directory and the same \"cluster\" and \"tls\" settings as the others, and try again"
                             .formatted(member.raft(), answer.failure(), member.id()));
         }
         if (!found.nodeId().equals(member.id())) {
