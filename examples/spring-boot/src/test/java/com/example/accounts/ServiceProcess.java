@@ -83,7 +83,7 @@ record ServiceProcess(Process process, int port) {
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+        new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).start().waitFor();
     }
 
     /** Ends the service as a deployment does. */

@@ -82,7 +82,15 @@ public final class Programs {
      * @throws ProgramFailedException if it cannot be sent
      */
     public static void signal(long pid, String name) {
-        check(List.of("kill", "-" + name, Long.toString(pid)));
+        check(kill(pid, name));
+    }
+
+    /**
+     * Returns a command that sends a signal. It uses the shell, because a minimal system has no
+     * kill program.
+     */
+    static List<String> kill(long pid, String name) {
+        return List.of("sh", "-c", "kill -s %s %s".formatted(name, Long.toString(pid)));
     }
 
     /**

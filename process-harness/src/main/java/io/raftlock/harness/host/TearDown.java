@@ -78,7 +78,7 @@ public final class TearDown {
 
     private static void kill(ProcessIdentity process) {
         if (process.isAlive()) {
-            Programs.attempt(List.of("kill", "-KILL", Long.toString(process.pid())));
+            Programs.attempt(Programs.kill(process.pid(), "KILL"));
             Await.until("process " + process.pid() + " is gone", BOUND, () -> !process.isAlive());
         }
     }
