@@ -323,7 +323,12 @@ class LockCommandsTest {
                                         TestPorts.unusedAddress(),
                                         TestPorts.unusedAddress()));
         assertThat(
-                        run(0, "restore " + file + " --json --config " + config)
+                        run(
+                                        0,
+                                        "restore "
+                                                + file
+                                                + " --ignore-backup-members --json --config "
+                                                + config)
                                 .json()
                                 .get("outcome")
                                 .asText())

@@ -91,7 +91,7 @@ class ProcessControlTest {
         try (ProcessControl control = new ProcessControl(cleanup, Machine.capabilities())) {
             assertThatThrownBy(() -> control.signal(busy.pid(), "STOP"))
                     .isInstanceOf(ProgramFailedException.class)
-                    .hasMessageContaining("kill -STOP " + busy.pid());
+                    .hasMessageContaining("kill -s STOP " + busy.pid());
         }
     }
 
