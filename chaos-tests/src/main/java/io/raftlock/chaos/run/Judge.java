@@ -78,7 +78,10 @@ final class Judge {
         List<Step> steps = new ArrayList<>(planned.steps());
         for (FaultInterval fault : history.faults()) {
             Step step = steps.get(fault.began().step());
-            boolean mayLast = step.kind().losesData() || step.kind().changesMembers();
+            boolean mayLast =
+                    step.kind().losesData()
+                            || step.kind().changesMembers()
+                            || step.kind() == FaultKind.SNAPSHOT_INSTALL;
             if (mayLast && fault.ended() != null) {
                 long millis = (fault.endedNanos() - fault.beganNanos()) / NANOS_PER_MILLI;
                 steps.set(fault.began().step(), step.atLeast((int) millis));
