@@ -1,6 +1,5 @@
 package io.raftlock.chaos.checker;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,18 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds errors in a process's log.
  *
  * @param suspicious patterns of errors
- * @param allowed patterns of harmless errors. They may match beyond the newline into the next line,
- *     which has the name of an exception
+ * @param allowed patterns of harmless errors. They may match beyond the newline into the rest of
+ *     the message, such as its exception
  */
 public record LogScan(List<Pattern> suspicious, List<Pattern> allowed) {
     private static final int MOST = 100;
     private static final int LONGEST_LINE = 500;
+    private static final int MOST_LINES = 40;
+    private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT");
 
     /** Patterns that mean a failure in any program. */
     public static final LogScan DEFAULT =
@@ -47,10 +49,10 @@ public record LogScan(List<Pattern> suspicious, List<Pattern> allowed) {
     /**
      * Whether a line is an error and not harmless.
      *
-     * @param next the following line, or empty
+     * @param rest the following lines of the same message, or empty
      */
-    public boolean finds(String line, String next) {
-        return any(suspicious, line) && !any(allowed, line + "\n" + next);
+    public boolean finds(String line, String rest) {
+        return any(suspicious, line) && !any(allowed, line + "\n" + rest);
     }
 
     private static boolean any(List<Pattern> patterns, String line) {
@@ -66,16 +68,23 @@ public record LogScan(List<Pattern> suspicious, List<Pattern> allowed) {
     public List<String> scan(Path log, Predicate<String> counts) throws IOException {
         List<String> found = new ArrayList<>();
         // Latin-1 can decode a line that a crash has cut within a character.
-        try (BufferedReader lines = Files.newBufferedReader(log, StandardCharsets.ISO_8859_1)) {
-            String line = lines.readLine();
-            while (line != null && found.size() < MOST) {
-                String next = lines.readLine();
-                if (finds(line, next == null ? "" : next) && counts.test(line)) {
-                    found.add(line.substring(0, Math.min(line.length(), LONGEST_LINE)));
-                }
-                line = next;
+        List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+        for (int i = 0; i < lines.size() && found.size() < MOST; i++) {
+            String line = lines.get(i);
+            if (any(suspicious, line) && finds(line, rest(lines, i)) && counts.test(line)) {
+                found.add(line.substring(0, Math.min(line.length(), LONGEST_LINE)));
             }
         }
         return found;
+    }
+
+    /**
+     * Returns the lines that continue a message. Another error does not, so it cannot excuse this
+     * one.
+     */
+    private String rest(List<String> lines, int first) {
+        return lines.subList(first + 1, Math.min(lines.size(), first + MOST_LINES)).stream()
+                .takeWhile(line -> !TIMESTAMP.matcher(line).lookingAt() && !any(suspicious, line))
+                .collect(Collectors.joining("\n"));
     }
 }

@@ -47,6 +47,12 @@ final class NodeComplaints {
                     Pattern.compile("RemoteFileCopier - Fail to init channel"),
                     // The same while the receiver requests the list of files.
                     Pattern.compile("LocalSnapshotMetaTable - Null buf to load"),
+                    // The leader repeats a snapshot that is already being loaded. Only the repeated
+                    // request fails: the load continues, and the next request succeeds.
+                    Pattern.compile(
+                            "(?s)RpcRequestProcessor - handleRequest .*"
+                                    + "NullPointerException: curCopier\n[^\n]*\n[^\n]*"
+                                    + "SnapshotExecutorImpl\\.installSnapshot\\("),
                     // A snapshot that is being received when another leader is there: the engine
                     // interrupts the thread that stores it. Any other exception is a failure.
                     Pattern.compile(

@@ -78,6 +78,31 @@ class NodeComplaintsTest {
                 .hasSize(1);
     }
 
+    @Test
+    void aSnapshotThatIsRepeatedWhileItIsLoadedIsNoFailure() throws IOException {
+        String error =
+                """
+                RpcRequestProcessor - handleRequest group_id: "raft-lock"
+                meta {
+                  last_included_index: 32603
+                }
+                 failed
+                java.lang.NullPointerException: curCopier
+                  at com.alipay.sofa.jraft.util.Requires.requireNonNull(Requires.java:55)
+                  at a.b.SnapshotExecutorImpl.installSnapshot(SnapshotExecutorImpl.java:524)
+                """;
+        assertThat(found("n2", "00:00:15.000", error)).isEmpty();
+        assertThat(found("n2", "00:00:15.000", error.replace("curCopier", "node"))).hasSize(1);
+        assertThat(found("n2", "00:00:15.000", error.replace("installSnapshot", "load")))
+                .hasSize(1);
+    }
+
+    @Test
+    void aHarmlessErrorDoesNotExcuseTheOneBeforeIt() throws IOException {
+        String errors = "NodeImpl - it went wrong\nERROR NodeImpl - Fail to add a replicator\n";
+        assertThat(found("n2", "00:00:15.000", errors)).hasSize(1);
+    }
+
     private List<Event> found(String node, String time) throws IOException {
         return found(node, time, "NodeImpl - it went wrong\n");
     }
