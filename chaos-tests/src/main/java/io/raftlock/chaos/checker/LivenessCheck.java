@@ -42,11 +42,12 @@ public final class LivenessCheck extends Check {
     @Override
     void run(Evidence evidence, Findings findings) {
         long[] answers = okAnswers(evidence.history());
+        NodeStarts starts = new NodeStarts(evidence.history());
         for (FaultInterval fault : evidence.history().faults()) {
             findings.examined();
             // A fault of the leader has no target while nobody leads, and then changes nothing.
             if (!fault.targets().isEmpty()) {
-                checkGap(fault, answers, evidence, findings);
+                checkGap(fault, answers, starts, evidence, findings);
             }
         }
         checkCalls(evidence, findings);
@@ -58,8 +59,9 @@ public final class LivenessCheck extends Check {
      */
     public static List<Duration> longestGaps(Evidence evidence) {
         long[] answers = okAnswers(evidence.history());
+        NodeStarts starts = new NodeStarts(evidence.history());
         return evidence.history().faults().stream()
-                .map(fault -> gap(window(fault, answers, evidence), answers))
+                .map(fault -> gap(window(fault, answers, starts, evidence), answers))
                 .toList();
     }
 
@@ -77,7 +79,8 @@ public final class LivenessCheck extends Check {
         }
     }
 
-    private static Window window(FaultInterval fault, long[] answers, Evidence evidence) {
+    private static Window window(
+            FaultInterval fault, long[] answers, NodeStarts starts, Evidence evidence) {
         RunHistory history = evidence.history();
         long lastNanos = history.beganNanos(Phase.FINAL).orElse(history.endNanos());
         long recoveryNanos = evidence.settings().times().recovery().toNanos();
@@ -87,7 +90,9 @@ public final class LivenessCheck extends Check {
                         : Math.min(lastNanos, fault.endedNanos() + recoveryNanos);
         endNanos = Math.min(endNanos, takenOverNanos(fault, history));
         long fromNanos =
-                Math.max(fault.beganNanos(), earlierRecoveryNanos(fault, answers, evidence));
+                Math.max(
+                        starts.majorityNanos(fault),
+                        earlierRecoveryNanos(fault, answers, evidence));
         return new Window(Math.min(fromNanos, endNanos), endNanos);
     }
 
@@ -165,10 +170,14 @@ public final class LivenessCheck extends Check {
     }
 
     private static void checkGap(
-            FaultInterval fault, long[] answers, Evidence evidence, Findings findings) {
+            FaultInterval fault,
+            long[] answers,
+            NodeStarts starts,
+            Evidence evidence,
+            Findings findings) {
         CheckSettings.Times times = evidence.settings().times();
         Duration usual = times.gap(fault.began().step());
-        Window window = window(fault, answers, evidence);
+        Window window = window(fault, answers, starts, evidence);
         Bound bound = Bound.of(usual, window, evidence.history());
         Duration gap = gap(window, answers);
         if (bound.isBroken(gap)) {

@@ -277,6 +277,42 @@ class TimeChecksTest {
         assertThat(gapBound(2_000, Map.of(1, Duration.ofMillis(5_799)))).hasSize(1);
     }
 
+    @Test
+    void aGapDoesNotCountWhileANodeThatTheMajorityNeedsIsStarting() {
+        killWhileN3Starts("n1");
+        assertThat(gapBound(100, Map.of())).isEmpty();
+        assertThat(gapBound(99, Map.of())).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatIsStartingIsNoExcuseIfTheOthersAreAMajority() {
+        killWhileN3Starts("c1");
+        assertThat(gapBound(369, Map.of())).hasSize(1);
+    }
+
+    private void killWhileN3Starts(String target) {
+        for (String node : List.of("n1", "n2", "n3")) {
+            long readyMillis = node.equals("n3") ? 300 : 5;
+            run.event(new Event.NodeStarted(RunFixture.MILLI, node, 1, 1));
+            run.event(
+                    new Event.NodeSeen(
+                            readyMillis * RunFixture.MILLI,
+                            node,
+                            "FOLLOWER",
+                            1,
+                            "",
+                            0,
+                            "",
+                            0,
+                            0,
+                            0));
+        }
+        run.lock("A", "k", 10, 20);
+        run.fault(0, "kill", target, 30, 40, "yes");
+        run.lock("A", "m", 50, 400);
+        run.phase(Phase.FINAL, 410);
+    }
+
     private List<Violation> gapBound(long millis, Map<Integer, Duration> byStep) {
         return new LivenessCheck()
                 .check(
