@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.checker.FaultGaps.Window;
 import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
@@ -7,7 +8,6 @@ import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,6 @@ public final class LivenessCheck extends Check {
      */
     static final Duration MOST_ALLOWED = Duration.ofSeconds(10);
 
-    /** How far the window of a fault reaches into the next fault. Shorter than any bound. */
-    private static final Duration SHARED = Duration.ofSeconds(1);
-
     LivenessCheck() {
         super(
                 INVARIANT,
@@ -41,13 +38,12 @@ public final class LivenessCheck extends Check {
 
     @Override
     void run(Evidence evidence, Findings findings) {
-        long[] answers = okAnswers(evidence.history());
-        NodeStarts starts = new NodeStarts(evidence.history());
+        FaultGaps gaps = new FaultGaps(evidence);
         for (FaultInterval fault : evidence.history().faults()) {
             findings.examined();
             // A fault of the leader has no target while nobody leads, and then changes nothing.
             if (!fault.targets().isEmpty()) {
-                checkGap(fault, answers, starts, evidence, findings);
+                checkGap(fault, gaps, evidence, findings);
             }
         }
         checkCalls(evidence, findings);
@@ -58,101 +54,16 @@ public final class LivenessCheck extends Check {
      * some time after it ended.
      */
     public static List<Duration> longestGaps(Evidence evidence) {
-        long[] answers = okAnswers(evidence.history());
-        NodeStarts starts = new NodeStarts(evidence.history());
+        FaultGaps gaps = new FaultGaps(evidence);
         return evidence.history().faults().stream()
-                .map(fault -> gap(window(fault, answers, starts, evidence), answers))
+                .map(fault -> gaps.longest(gaps.window(fault)))
                 .toList();
-    }
-
-    private static long[] okAnswers(RunHistory history) {
-        return history.operations().stream()
-                .filter(call -> call.isOk() && !call.mayBeLocal() && !call.isOfOperator())
-                .mapToLong(Operation::returnedNanos)
-                .sorted()
-                .toArray();
-    }
-
-    private record Window(long fromNanos, long toNanos) {
-        Duration length() {
-            return Duration.ofNanos(toNanos - fromNanos);
-        }
-    }
-
-    private static Window window(
-            FaultInterval fault, long[] answers, NodeStarts starts, Evidence evidence) {
-        RunHistory history = evidence.history();
-        long lastNanos = history.beganNanos(Phase.FINAL).orElse(history.endNanos());
-        long recoveryNanos = evidence.settings().times().recovery().toNanos();
-        long endNanos =
-                fault.ended() == null
-                        ? lastNanos
-                        : Math.min(lastNanos, fault.endedNanos() + recoveryNanos);
-        endNanos = Math.min(endNanos, takenOverNanos(fault, history));
-        long fromNanos =
-                Math.max(
-                        starts.majorityNanos(fault),
-                        earlierRecoveryNanos(fault, answers, evidence));
-        return new Window(Math.min(fromNanos, endNanos), endNanos);
-    }
-
-    /**
-     * Returns when the cluster recovered from the faults that ended before this one began, or when
-     * it should have, if that is earlier. An outage until then is not an effect of this fault.
-     */
-    private static long earlierRecoveryNanos(
-            FaultInterval fault, long[] answers, Evidence evidence) {
-        long latest = Long.MIN_VALUE;
-        for (FaultInterval earlier : evidence.history().faults()) {
-            if (!earlier.targets().isEmpty() && earlier.endedNanos() < fault.beganNanos()) {
-                Duration bound = evidence.settings().times().gap(earlier.began().step());
-                int next = firstFrom(earlier.endedNanos(), answers);
-                long answered = next < answers.length ? answers[next] : Long.MAX_VALUE;
-                latest =
-                        Math.max(
-                                latest, Math.min(answered, earlier.beganNanos() + bound.toNanos()));
-            }
-        }
-        return latest;
-    }
-
-    /**
-     * Returns when a gap stops counting against a fault because the next fault has begun. This
-     * shortens the window of a fault that began late.
-     */
-    private static long takenOverNanos(FaultInterval fault, RunHistory history) {
-        return history.faults().stream()
-                .filter(
-                        later ->
-                                !later.targets().isEmpty()
-                                        && later.beganNanos() > fault.endedNanos())
-                .mapToLong(later -> later.beganNanos() + SHARED.toNanos())
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    private static int firstFrom(long nanos, long[] answers) {
-        int found = Arrays.binarySearch(answers, nanos);
-        return found >= 0 ? found : -found - 1;
-    }
-
-    private static Duration gap(Window window, long[] answers) {
-
-        long before = window.fromNanos;
-        long longest = 0;
-        for (int i = firstFrom(window.fromNanos, answers);
-                i < answers.length && answers[i] <= window.toNanos;
-                i++) {
-            longest = Math.max(longest, answers[i] - before);
-            before = answers[i];
-        }
-        return Duration.ofNanos(Math.max(longest, window.toNanos - before));
     }
 
     /** A bound with its extension by stalls of the machine. */
     private record Bound(Duration usual, Duration allowed) {
         static Bound of(Duration usual, Window window, RunHistory history) {
-            Duration stood = history.stalls().within(window.fromNanos, window.toNanos);
+            Duration stood = history.stalls().within(window.fromNanos(), window.toNanos());
             return new Bound(usual, stood.compareTo(MOST_ALLOWED) > 0 ? MOST_ALLOWED : stood);
         }
 
@@ -170,16 +81,12 @@ public final class LivenessCheck extends Check {
     }
 
     private static void checkGap(
-            FaultInterval fault,
-            long[] answers,
-            NodeStarts starts,
-            Evidence evidence,
-            Findings findings) {
+            FaultInterval fault, FaultGaps gaps, Evidence evidence, Findings findings) {
         CheckSettings.Times times = evidence.settings().times();
         Duration usual = times.gap(fault.began().step());
-        Window window = window(fault, answers, starts, evidence);
+        Window window = gaps.window(fault);
         Bound bound = Bound.of(usual, window, evidence.history());
-        Duration gap = gap(window, answers);
+        Duration gap = gaps.longest(window);
         if (bound.isBroken(gap)) {
             findings.add(
                     "during and after %s no call succeeded for %,d ms; the bound is %s"
