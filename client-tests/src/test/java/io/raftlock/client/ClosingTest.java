@@ -1,6 +1,7 @@
 package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.Request;
 
@@ -138,6 +139,48 @@ class ClosingTest extends SimulatedClient {
         cluster.elect(1);
         closer.finish(closing);
         assertThat(released).isCompleted();
+    }
+
+    @Test
+    void closeWaitsForADetachWhoseRequestWasLost() throws Exception {
+        LockGrant held = grant();
+        try (Caller holder = new Caller(loop)) {
+            cluster.requestArrives = request -> !(request instanceof Request.DetachHold);
+            FutureTask<DetachedHold> detaching = holder.start(() -> held.detach(LONGEST));
+            loop.advance(ROUND_TRIP);
+            cluster.requestArrives = request -> true;
+            cluster.cutConnections();
+            closer.run(client::close);
+            assertThat(holder.finish(detaching)).isNotNull();
+        }
+        assertThat(server.isHeld("k")).as("the lock is reserved").isTrue();
+    }
+
+    @Test
+    void aDetachThatNeverArrivesFailsAlthoughTheSessionIsClosed() throws Exception {
+        LockGrant held = grant();
+        cluster.requestArrives = request -> !(request instanceof Request.DetachHold);
+        try (Caller holder = new Caller(loop)) {
+            FutureTask<DetachedHold> detaching = holder.start(() -> held.detach(LONGEST));
+            closer.run(client::close);
+            assertThatThrownBy(() -> holder.finish(detaching))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            LockLostException.class,
+                            lost -> assertThat(lost.reason()).isEqualTo(LossReason.CLIENT_CLOSED));
+        }
+        assertFree("after the session was closed");
+    }
+
+    @Test
+    void aReleaseThatNeverArrivesSucceedsWhenTheSessionIsClosed() throws Exception {
+        LockGrant held = grant();
+        cluster.requestArrives = request -> !(request instanceof Request.Release);
+        CompletableFuture<Void> released = held.releaseAsync();
+        closer.run(client::close);
+        assertThat(released).isCompleted();
+        cluster.requestArrives = request -> true;
+        assertFree("after the session was closed");
     }
 
     @Test

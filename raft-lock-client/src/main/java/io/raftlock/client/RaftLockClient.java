@@ -292,12 +292,13 @@ public final class RaftLockClient implements AutoCloseable {
     /**
      * Closes the session, which releases all its locks, and stops the client's threads. Takes at
      * most two seconds: if the cluster is not reached in that time, the locks become free when the
-     * session expires. Releases that were not awaited ({@link AcquireOptions#asyncRelease}) are
-     * confirmed first. Waiting calls, and all later ones, fail with {@link IllegalStateException}.
-     * Grants that are held are lost with {@link LossReason#CLIENT_CLOSED}; {@link #close(Duration)}
-     * waits for them. Candidates resign; their listeners and tasks have one second to return before
-     * others can be elected. Call {@link Candidate#resign} first to wait for them. Not
-     * interruptible; the interrupt flag stays set. A second call does nothing.
+     * session expires. Releases that were not awaited ({@link AcquireOptions#asyncRelease}) and
+     * detaches in progress are confirmed first; a detach that is not confirmed in time fails with
+     * {@link LockLostException}. Waiting calls, and all later ones, fail with {@link
+     * IllegalStateException}. Grants that are held are lost with {@link LossReason#CLIENT_CLOSED};
+     * {@link #close(Duration)} waits for them. Candidates resign; their listeners and tasks have
+     * one second to return before others can be elected. Call {@link Candidate#resign} first to
+     * wait for them. Not interruptible; the interrupt flag stays set. A second call does nothing.
      */
     @Override
     public void close() {

@@ -82,13 +82,14 @@ public final class Shutdown {
     }
 
     /**
-     * Cancels the take-ups that are under way, and waits for the cluster to confirm that and the
-     * releases that nobody else waits for.
+     * Cancels the take-ups that are under way, and waits for the cluster to confirm that, detaches,
+     * and the releases that nobody else waits for.
      */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
         AsyncReleases releases = router.keeper().asyncReleases();
-        loop.execute(() -> poll(() -> !router.cancelTakeUps() && releases.isEmpty(), confirmed));
+        loop.execute(
+                () -> poll(() -> !router.settleReservations() && releases.isEmpty(), confirmed));
         if (!loop.inLoop()) {
             confirmed.await(loop, deadline);
         }

@@ -205,18 +205,19 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     /**
      * Refuses all further acquires, and cancels take-ups that are under way: the end of the session
-     * would release what they took, whereas a cancel restores the reservation.
+     * would release what they took, whereas a cancel restores the reservation. It would also
+     * release a hold that is being detached.
      *
-     * @return whether such a cancel waits for its answer
+     * @return whether such a cancel, or a detach, waits for its answer
      */
-    public boolean cancelTakeUps() {
+    public boolean settleReservations() {
         stage = Stage.CLOSING;
         ClientSession current = keeper.session();
         if (current == null) {
             return false;
         }
         current.cancelTakeUps();
-        return current.isCancellingTakeUp();
+        return current.isReserving();
     }
 
     /** Whether nothing is held and no release or command is under way. */

@@ -225,6 +225,11 @@ public final class RequestSender {
                                 request instanceof ReleaseCall || request instanceof CommandCall);
     }
 
+    /** Whether a detach has no answer yet. */
+    public boolean isDetaching() {
+        return open().anyMatch(request -> request instanceof ReleaseCall call && call.isDetach());
+    }
+
     /** Returns the acquires whose cancels the cluster has not confirmed. */
     public Stream<AcquireCall> cancelling() {
         return open().filter(CancelCall.class::isInstance)

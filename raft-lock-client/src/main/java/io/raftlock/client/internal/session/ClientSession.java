@@ -268,16 +268,16 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** Whether the cancel of a take-up waits for its answer. */
-    public boolean isCancellingTakeUp() {
-        return sender.cancelling().anyMatch(AcquireCall::isTakeUp);
+    /** Whether a detach, or the cancel of a take-up, waits for its answer. */
+    public boolean isReserving() {
+        return sender.isDetaching() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
     }
 
     /**
      * Whether nothing is held and no release, command or cancelled take-up waits for its answer.
      */
     public boolean isIdle() {
-        return holds.isEmpty() && !sender.isSettling() && !isCancellingTakeUp();
+        return holds.isEmpty() && !sender.isSettling() && !isReserving();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftlock.client.internal.session;
 
+import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.Errors;
@@ -65,7 +66,14 @@ final class SessionCloser {
 
     /** The client is closed: completes the releases and runs the task once no session is left. */
     void finish(List<ReleaseCall> unanswered, Runnable afterwards) {
-        releases.addAll(unanswered);
+        for (ReleaseCall release : unanswered) {
+            if (release.isDetach()) {
+                // The end of the session frees the lock, unless the detach has arrived first.
+                release.lost(LossReason.CLIENT_CLOSED);
+            } else {
+                releases.add(release);
+            }
+        }
         whenDone = afterwards;
         checkDone();
     }
