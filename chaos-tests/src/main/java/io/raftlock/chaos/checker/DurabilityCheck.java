@@ -41,7 +41,7 @@ final class DurabilityCheck extends Check {
     }
 
     private static void checkRelease(Operation call, Evidence evidence, Findings findings) {
-        if (LogPositions.released(call, evidence) == null) {
+        if (LogPositions.effectOfRelease(call, evidence) == null) {
             lost(
                     "%s of token %d was acknowledged, but the log has no such release",
                     call, findings);

@@ -4,6 +4,7 @@ import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.Result;
 import io.raftlock.chaos.history.Event.Returned;
 import io.raftlock.chaos.history.Operation;
+import io.raftlock.chaos.ledger.EndReason;
 import io.raftlock.chaos.ledger.LoggedHold;
 import io.raftlock.chaos.ledger.NumberedCommand;
 import io.raftlock.protocol.ErrorCode;
@@ -111,7 +112,7 @@ final class LogPositions {
     /** After reentries the last release frees the lock. */
     private void placeRelease(Release release, List<Operation> calls) {
         Operation last = calls.get(calls.size() - 1);
-        Long position = release.session == 0 ? null : released(last, evidence);
+        Long position = release.session == 0 ? null : effectOfRelease(last, evidence);
         if (position != null) {
             placed.add(new Placed(last, position, settled(last)));
         }
@@ -120,6 +121,19 @@ final class LogPositions {
     /** Returns the position at which the hold that a call releases was released, or null. */
     static @Nullable Long released(Operation call, Evidence evidence) {
         return first(evidence.requestsOf(call), outcome -> outcome instanceof Outcome.Released);
+    }
+
+    /**
+     * Returns the position at which a release took effect, or null. If the client is closed during
+     * the call, closing the session frees the lock instead, and the call succeeds.
+     */
+    static @Nullable Long effectOfRelease(Operation call, Evidence evidence) {
+        Long released = released(call, evidence);
+        if (released != null || call.action() != Action.RELEASE || !call.isOk()) {
+            return released;
+        }
+        LoggedHold held = evidence.releasedBy(call);
+        return held != null && held.how() == EndReason.SESSION_CLOSED ? held.ended() : null;
     }
 
     /** Returns the position at which a call's request was refused with a certain code, or null. */

@@ -137,6 +137,35 @@ class AnswerChecksTest {
     }
 
     @Test
+    void acceptsAReleaseThatClosingTheSessionCarriesOut() {
+        long token = run.lock("A", "k", 10, 20);
+        long call = run.invoked("A", Action.RELEASE, "k", token, 30);
+        run.log().close(run.session("A"));
+        run.returned(call, Result.OK, 0, 40);
+        run.lock("B", "k", 50, 60);
+        passesAll();
+    }
+
+    @Test
+    void rejectsALostReleaseWhoseSessionIsClosedLater() {
+        long token = run.lock("A", "k", 10, 20);
+        long call = run.invoked("A", Action.RELEASE, "k", token, 30);
+        run.returned(call, Result.OK, 0, 40);
+        run.lock("B", "m", 50, 60);
+        run.log().close(run.session("A"));
+        failsIn(LogOrderCheck.class);
+    }
+
+    @Test
+    void rejectsAReleaseWhoseHoldEndsOnlyWhenItsSessionExpires() {
+        long token = run.lock("A", "k", 10, 20);
+        long call = run.invoked("A", Action.RELEASE, "k", token, 30);
+        run.returned(call, Result.OK, 0, 40);
+        run.log().expire(run.session("A"));
+        failsIn(DurabilityCheck.class);
+    }
+
+    @Test
     void knowsAHoldWithoutItsCallByItsTokenAndItsClient() {
         long call = run.invoked("A", Action.LOCK, "k", 0, 10);
         run.log().acquire(run.session("A"), "k", 0, true);

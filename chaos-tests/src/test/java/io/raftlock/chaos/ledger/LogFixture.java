@@ -20,8 +20,10 @@ import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Builds a log entry by entry, and journals of it. */
@@ -29,6 +31,7 @@ public final class LogFixture {
     public static final long TTL_MILLIS = 1_000;
     private static final long SECRET = 5;
 
+    private final Map<SessionId, SessionSecret> secrets = new HashMap<>();
     private final LockStateMachine state = new LockStateMachine();
     private final List<Recorded> records = new ArrayList<>();
     private long index;
@@ -71,12 +74,16 @@ public final class LogFixture {
     }
 
     public SessionId open(String client) {
+        SessionSecret secret = new SessionSecret(1, ++lastNumber);
         Command.OpenSession open =
-                new Command.OpenSession(
-                        new SessionSecret(1, ++lastNumber),
-                        TTL_MILLIS,
-                        new ClientMetadata(client, "test", 1));
-        return ((Outcome.SessionOpened) append(open)).session();
+                new Command.OpenSession(secret, TTL_MILLIS, new ClientMetadata(client, "test", 1));
+        SessionId session = ((Outcome.SessionOpened) append(open)).session();
+        secrets.put(session, secret);
+        return session;
+    }
+
+    public Outcome close(SessionId session) {
+        return append(new Command.CloseSession(session, secrets.get(session)));
     }
 
     public Outcome acquire(SessionId session, String lock, long call, boolean queue) {
