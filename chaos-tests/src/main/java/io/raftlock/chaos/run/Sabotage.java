@@ -49,12 +49,13 @@ public final class Sabotage {
                                     "lock/KeyCommands",
                                     "claims.clockMillis() + change.millis()",
                                     "claims.clockMillis() + change.millis() / 2")),
+                    // Only writes: a repeated wait would block its lock for the rest of the run.
                     "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
                     List.of(
                             new SourceChange(
                                     "redis/Upstream",
                                     "retry(call, NO_LEADER);",
-                                    "unanswered.remove(call.number); call.number = 0; retry(call, NO_LEADER);")),
+                                    "if (call.kind == Kind.WRITE) { unanswered.remove(call.number); call.number = 0; } retry(call, NO_LEADER);")),
                     "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
                     List.of(
                             new SourceChange(
