@@ -71,13 +71,13 @@ public final class ClientProcess implements Victim, AutoCloseable {
     }
 
     /**
-     * Returns the id of the process.
+     * Returns the id of the latest process, which may have exited.
      *
-     * @throws IllegalStateException if it does not run
+     * @throws IllegalStateException if it was never started
      */
     @Override
     public long pid() {
-        return running().process().pid();
+        return last().process().pid();
     }
 
     /** Starts the process without waiting for it. */

@@ -90,7 +90,7 @@ final class ProcessFaults {
         Victim victim = host.victim();
         if (victim.isRunning()) {
             thaw(host);
-            control.signal(victim.pid(), "CONT");
+            control.resume(victim.pid());
         }
         try {
             return Integer.toString(victim.awaitEnd(STOP_BOUND));
@@ -102,8 +102,7 @@ final class ProcessFaults {
 
     /** Suspends running processes by a signal. */
     ActiveFault pause(List<Victim> victims) {
-        return new Standing(
-                victims, pid -> control.signal(pid, "STOP"), pid -> control.signal(pid, "CONT"));
+        return new Standing(victims, pid -> control.signal(pid, "STOP"), control::resume);
     }
 
     /** Suspends running processes that will be killed next. */

@@ -47,6 +47,17 @@ public final class ProcessControl implements AutoCloseable {
         Programs.signal(pid, name);
     }
 
+    /** Sends the signal CONT, unless the process has exited, which it may do at any time. */
+    public void resume(long pid) {
+        try {
+            signal(pid, "CONT");
+        } catch (ProgramFailedException failure) {
+            if (ProcessHandle.of(pid).isPresent()) {
+                throw failure;
+            }
+        }
+    }
+
     /**
      * Returns the letter for the state of a process: T if it was stopped by a signal, Z if only its
      * exit code is left.

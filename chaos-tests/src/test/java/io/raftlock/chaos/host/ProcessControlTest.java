@@ -1,6 +1,7 @@
 package io.raftlock.chaos.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.chaos.Patience;
@@ -37,7 +38,7 @@ class ProcessControlTest {
             control.signal(busy.pid(), "STOP");
             Await.until("stopped", BOUND, () -> control.state(busy.pid()) == 'T');
             assertThat(cpuMillis(200)).isLessThanOrEqualTo(20);
-            control.signal(busy.pid(), "CONT");
+            control.resume(busy.pid());
             Await.until("running", BOUND, () -> control.state(busy.pid()) != 'T');
             awaitRuns();
         }
@@ -92,6 +93,14 @@ class ProcessControlTest {
             assertThatThrownBy(() -> control.signal(busy.pid(), "STOP"))
                     .isInstanceOf(ProgramFailedException.class)
                     .hasMessageContaining("kill -s STOP " + busy.pid());
+        }
+    }
+
+    @Test
+    void resumingAProcessThatHasJustExitedIsNoFailure() throws Exception {
+        busy.destroyForcibly().waitFor();
+        try (ProcessControl control = new ProcessControl(cleanup, Machine.capabilities())) {
+            assertThatCode(() -> control.resume(busy.pid())).doesNotThrowAnyException();
         }
     }
 
