@@ -104,6 +104,20 @@ class LocalHoldsTest extends SimulatedClient {
     }
 
     @Test
+    void aTakeUpNeverFallsBackToALocalLock() throws Exception {
+        try (Caller a = new Caller(loop)) {
+            DetachedHold detached = a.call(() -> lock.acquire().detach(Duration.ofHours(1)));
+            beginOutage();
+            assertThatThrownBy(() -> a.call(() -> client.takeUp(detached, LOCAL)))
+                    .hasCauseInstanceOf(ClusterUnavailableException.class);
+
+            endOutage();
+            LockGrant grant = a.call(() -> client.takeUp(detached, LOCAL)).orElseThrow();
+            assertThat(grant.token().value()).isPositive();
+        }
+    }
+
+    @Test
     void onlyThreadsCanHoldSingleLocksLocally() {
         assertThatIllegalArgumentException().isThrownBy(() -> lock.acquireAsync(LOCAL));
         assertThatIllegalArgumentException()

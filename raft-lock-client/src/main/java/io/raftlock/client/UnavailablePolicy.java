@@ -23,7 +23,8 @@ public enum UnavailablePolicy {
      * yet.
      *
      * <p>Applies only to {@link DistributedLock#lockWith} and {@link
-     * DistributedLock#tryLock(Duration, AcquireOptions)} on a single mutex.
+     * DistributedLock#tryLock(Duration, AcquireOptions)} on a single mutex. {@link
+     * RaftLockClient#takeUp} treats it as {@link #REFUSE}.
      */
     LOCAL
 }

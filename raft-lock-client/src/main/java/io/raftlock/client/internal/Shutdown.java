@@ -89,7 +89,7 @@ public final class Shutdown {
         CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
         AsyncReleases releases = router.keeper().asyncReleases();
         loop.execute(
-                () -> poll(() -> !router.settleReservations() && releases.isEmpty(), confirmed));
+                () -> poll(() -> router.settleReservations() && releases.isEmpty(), confirmed));
         if (!loop.inLoop()) {
             confirmed.await(loop, deadline);
         }

@@ -208,16 +208,16 @@ public final class AcquireRouter implements SessionKeeper.Owner {
      * would release what they took, whereas a cancel restores the reservation. It would also
      * release a hold that is being detached.
      *
-     * @return whether such a cancel, or a detach, waits for its answer
+     * @return true once every such cancel and every detach has been answered
      */
     public boolean settleReservations() {
         stage = Stage.CLOSING;
         ClientSession current = keeper.session();
         if (current == null) {
-            return false;
+            return true;
         }
         current.cancelTakeUps();
-        return current.isReserving();
+        return !current.isReserving();
     }
 
     /** Whether nothing is held and no release or command is under way. */

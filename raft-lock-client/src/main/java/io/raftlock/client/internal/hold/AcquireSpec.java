@@ -133,11 +133,13 @@ public record AcquireSpec(
                 null);
     }
 
+    /** Returns the take-up of a hold. Only the cluster can grant it, so it is never local. */
     public AcquireSpec takingUp(DetachedHold hold) {
+        boolean isLocal = whenUnavailable == UnavailablePolicy.LOCAL;
         return new AcquireSpec(
                 lock,
                 options,
-                whenUnavailable,
+                isLocal ? UnavailablePolicy.REFUSE : whenUnavailable,
                 0,
                 asyncRelease,
                 HandOffLimit.NONE,

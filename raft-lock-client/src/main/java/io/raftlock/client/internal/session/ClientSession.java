@@ -274,7 +274,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     /**
-     * Whether nothing is held and no release, command or cancelled take-up waits for its answer.
+     * Whether nothing is held and no release, detach, command or cancelled take-up waits for its
+     * answer.
      */
     public boolean isIdle() {
         return holds.isEmpty() && !sender.isSettling() && !isReserving();
