@@ -64,7 +64,7 @@ public final class SearchLog {
     }
 
     public static String noAnswer(Duration tried, String nodes) {
-        return "the cluster has not answered within %s; tried %s; check that a majority of the nodes is up, that the endpoints are right, and that the cluster is not overloaded"
+        return "the cluster has not answered within %s; tried %s; check that a majority of the nodes is up, that the endpoints and TLS options are right, and that the cluster is not overloaded"
                 .formatted(Durations.seconds(tried), nodes);
     }
 }
