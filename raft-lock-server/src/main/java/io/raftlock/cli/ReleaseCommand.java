@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Takes a lock from its holders, and waits until their holds have ended. */
 @Command(
@@ -94,6 +93,13 @@ final class ReleaseCommand extends LeaderCommand {
         }
     }
 
+    /** Looks at the lock once, and finds out whether the holds have ended. */
+    private interface Check {
+        Progress run() throws InterruptedException;
+    }
+
+    private record Progress(LockView view, boolean isOver) {}
+
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
         if (grace.toMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
@@ -111,7 +117,8 @@ final class ReleaseCommand extends LeaderCommand {
                     before.sentence() + "; nothing was changed: add --force to release it");
         }
         List<Hold> holds = holds(before);
-        if (holds.isEmpty() && hasUnlisted(before)) {
+        // No hold has the token 0, which a request takes to mean all holds.
+        if (holds.isEmpty() && hasUnlisted(before) && (token == null || token != 0)) {
             Request.ForceRelease request =
                     new Request.ForceRelease(
                             secret,
@@ -133,30 +140,30 @@ final class ReleaseCommand extends LeaderCommand {
                             secret, before.lock().name(), each, grace.toMillis(), why),
                     holds);
         }
-        Predicate<LockView> isOver = view -> !isHeld(view, holds);
-        LockView after = awaitEnd(leader, secret, isOver);
-        if (isOver.test(after) && token == null && hasUnlisted(before)) {
+        Progress after =
+                awaitEnd(
+                        () -> {
+                            LockView view = LockView.ask(leader, secret, name);
+                            return new Progress(view, !isHeld(view, holds));
+                        });
+        if (after.isOver() && token == null && hasUnlisted(before)) {
             print(
                     "unfinished",
                     holds,
-                    after,
+                    after.view(),
                     "released the oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
         }
-        return report(holds, after, isOver);
+        return report(holds, after);
     }
 
     /**
-     * Ends holds of a lock that has too many to list. Their end cannot be seen, but such holds are
-     * never cached, so they are over when the cluster clock has passed their deadline.
+     * Ends holds of a lock that has too many to list. Such holds are never cached, so they get a
+     * deadline, and they end when the cluster has committed their expiry.
      */
     private int releaseUnlisted(LeaderCalls leader, Request.ForceRelease request, LockView before)
             throws InterruptedException {
-        Response answer =
-                leader.ask(
-                        session == null
-                                ? request
-                                : new Request.ForceReleaseOfSession(request, session));
+        Response answer = leader.ask(withSession(request));
         if (LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
             print("unchanged", List.of(), before, "nothing to do");
             return ExitCode.OK;
@@ -167,20 +174,52 @@ final class ReleaseCommand extends LeaderCommand {
                 LockView.ask(leader, secret, name).clockMillis()
                         + grace.toMillis()
                         + ProtocolLimits.FORCED_STOP_MILLIS;
-        Predicate<LockView> isOver = view -> view.isFree() || view.clockMillis() > endMillis;
-        return report(List.of(), awaitEnd(leader, secret, isOver), isOver);
+        return report(List.of(), awaitEnd(() -> checkUnlisted(leader, request, endMillis)));
     }
 
-    private int report(List<Hold> holds, LockView after, Predicate<LockView> isOver) {
-        if (!isOver.test(after)) {
+    private Progress checkUnlisted(LeaderCalls leader, Request.ForceRelease request, long endMillis)
+            throws InterruptedException {
+        LockView view = LockView.ask(leader, request.secret(), name);
+        if (view.isFree() || view.clockMillis() <= endMillis) {
+            return new Progress(view, view.isFree());
+        }
+        return awaitsExpiry(leader, request, endMillis)
+                ? new Progress(view, false)
+                : new Progress(LockView.ask(leader, request.secret(), name), true);
+    }
+
+    /**
+     * Returns whether an unlisted hold has outlasted its deadline. A request with a token can be
+     * repeated to find out. One without a token would also end later holds of the session.
+     */
+    private boolean awaitsExpiry(LeaderCalls leader, Request.ForceRelease request, long endMillis)
+            throws InterruptedException {
+        if (token != null || session == null) {
+            Response answer = leader.ask(withSession(request));
+            expectEnded(answer);
+            return answer instanceof Response.Done;
+        }
+        Response answer = leader.ask(new Request.ListLocksOfSession(request.secret(), session));
+        return LeaderCalls.expect(answer, Response.Waits.class).locks().stream()
+                .filter(lock -> lock.name().equals(request.name()))
+                .flatMap(lock -> lock.holders().stream())
+                .anyMatch(holder -> 0 < holder.untilMillis() && holder.untilMillis() <= endMillis);
+    }
+
+    private Request withSession(Request.ForceRelease request) {
+        return session == null ? request : new Request.ForceReleaseOfSession(request, session);
+    }
+
+    private int report(List<Hold> holds, Progress after) {
+        if (!after.isOver()) {
             print(
                     "unfinished",
                     holds,
-                    after,
+                    after.view(),
                     "not released yet, but the cluster continues with the release");
             return ExitCode.NOT_FINISHED;
         }
-        print("done", holds, after, "released the hold");
+        print("done", holds, after.view(), "released the hold");
         return ExitCode.OK;
     }
 
@@ -245,18 +284,17 @@ final class ReleaseCommand extends LeaderCommand {
                                         : holds.contains(Hold.of(holder)));
     }
 
-    private LockView awaitEnd(LeaderCalls leader, String secret, Predicate<LockView> isOver)
-            throws InterruptedException {
+    private Progress awaitEnd(Check check) throws InterruptedException {
         Duration limit = wait == null ? grace.plus(USUAL_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();
         while (true) {
-            LockView now = LockView.ask(leader, secret, name);
-            if (isOver.test(now)
+            Progress now = check.run();
+            if (now.isOver()
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
                 return now;
             }
-            progress.show("waiting for the hold to end: " + now.sentence());
+            progress.show("waiting for the hold to end: " + now.view().sentence());
             Thread.sleep(PAUSE.toMillis());
         }
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,8 +179,9 @@ class LockCommandsTest {
         assertThat(run(0, "lock equal").out()).contains("1 holding", "billing");
     }
 
-    @Test
-    void aHoldIsReleasedThoughItsLockHasTooManyToList() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHoldIsReleasedThoughItsLockHasTooManyToList(boolean byToken) {
         List<LockGrant> crowd =
                 IntStream.range(0, 2_000)
                         .mapToObj(at -> billing.readWriteLock("crowded").readLock().acquireAsync())
@@ -189,9 +191,12 @@ class LockCommandsTest {
                         .toList();
         LockGrant late = stock.readWriteLock("crowded").readLock().acquire();
         assertThat(run(0, "lock crowded").out()).doesNotContain("stock");
-        String release = "release crowded --force --session " + stock.sessionId().orElseThrow();
+        String release =
+                byToken
+                        ? "release crowded --force --token " + late.token().value()
+                        : "release crowded --force --session " + stock.sessionId().orElseThrow();
 
-        assertThat(run(0, release).out()).startsWith("released the hold");
+        assertThat(run(0, release).out()).startsWith("released the hold").contains("1999 more");
 
         assertThat(late.lost()).succeedsWithin(Patience.LONG);
         assertThat(crowd).allMatch(LockGrant::isHeld);
