@@ -146,16 +146,29 @@ public final class ChaosCommand implements Callable<Integer> {
 
     /** Runs the command and ends the process. */
     public static void main(String[] arguments) {
-        System.exit(
-                new CommandLine(new ChaosCommand())
-                        .setCaseInsensitiveEnumValuesAllowed(true)
-                        .setExecutionExceptionHandler(
-                                (failure, command, parsed) -> harnessFailed(failure))
-                        .execute(arguments));
+        System.exit(execute(new ChaosCommand(), arguments));
+    }
+
+    /** Returns the exit code. An uncaught error would exit with 1, which reports a violation. */
+    static int execute(Callable<Integer> command, String... arguments) {
+        try {
+            return new CommandLine(command)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setExecutionExceptionHandler(
+                            (failure, failed, parsed) -> harnessFailed(failure))
+                    .execute(arguments);
+        } catch (OutOfMemoryError exhausted) {
+            System.err.println(
+                    "chaos: the harness ran out of memory: use --soak for many shorter runs, or raise"
+                            + " -Xmx in JDK_JAVA_OPTIONS and check this run again with --judge");
+            return HARNESS_FAILED;
+        } catch (Error failure) {
+            return harnessFailed(failure);
+        }
     }
 
     /** The harness failed, which says nothing about the cluster. Cleanup has still taken place. */
-    private static int harnessFailed(Exception failure) {
+    private static int harnessFailed(Throwable failure) {
         System.err.printf("chaos: the harness failed: %s%n", failure.getMessage());
         if (!(failure instanceof IOException)) {
             failure.printStackTrace();
