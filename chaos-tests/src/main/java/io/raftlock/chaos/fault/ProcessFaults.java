@@ -74,9 +74,15 @@ final class ProcessFaults {
     /** Stops running processes regularly, and restarts them when the fault ends. */
     ActiveFault stop(List<FaultTools> hosts) {
         List<FaultTools> stopped = running(hosts);
+        List<Long> pids = pids(stopped);
         stopped.forEach(host -> host.victim().stop());
         return () -> {
-            List<String> ends = stopped.stream().map(this::awaitEnd).toList();
+            // A process that another fault has started since was not asked to stop.
+            List<String> ends =
+                    stopped.stream()
+                            .filter(host -> pids.contains(host.victim().pid()))
+                            .map(this::awaitEnd)
+                            .toList();
             start(stopped);
             return ends.isEmpty() ? "" : "stopped, with the exit codes " + ends;
         };

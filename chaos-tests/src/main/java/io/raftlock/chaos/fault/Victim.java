@@ -9,6 +9,7 @@ public interface Victim {
 
     boolean isRunning();
 
+    /** Returns the id of the process that was started last, which may have exited. */
     long pid();
 
     /**

@@ -134,14 +134,9 @@ public final class ChaosNode implements Victim, AutoCloseable {
         return process.isRunning();
     }
 
-    /**
-     * Returns the id of the process.
-     *
-     * @throws IllegalStateException if it does not run
-     */
     @Override
     public long pid() {
-        return process.pid();
+        return process.lastPid();
     }
 
     /** Starts the process without waiting for it. */
@@ -243,7 +238,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
      */
     public boolean threadDump(Path file) {
         List<String> command =
-                List.of(Programs.ofJdk("jcmd"), Long.toString(pid()), "Thread.print");
+                List.of(Programs.ofJdk("jcmd"), Long.toString(process.pid()), "Thread.print");
         try {
             Programs.Result dump = Programs.run(TOOL_BOUND, command, "", Map.of());
             Files.writeString(file, dump.output());
@@ -256,7 +251,7 @@ public final class ChaosNode implements Victim, AutoCloseable {
             throw new UncheckedIOException(e);
         }
         if (isRunning()) {
-            Programs.signal(pid(), "QUIT");
+            Programs.signal(process.pid(), "QUIT");
         }
         return false;
     }
