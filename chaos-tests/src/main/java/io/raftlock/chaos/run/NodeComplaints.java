@@ -57,7 +57,9 @@ final class NodeComplaints {
                     // interrupts the thread that stores it. Any other exception is a failure.
                     Pattern.compile(
                             "LocalSnapshotCopier - Fail to start copy job"
-                                    + "\n\\S+\\.ClosedByInterruptException\\b"));
+                                    + "\n\\S+\\.ClosedByInterruptException\\b"),
+                    // The same during its sync. If the disk is the cause, the node logs that too.
+                    Pattern.compile("LocalSnapshotCopier - Fail to sync snapshot writer"));
 
     /** Kind of the event with the difference between wall clock and monotonic clock. */
     private static final String CLOCKS = "clocks";

@@ -70,6 +70,14 @@ class NodeComplaintsTest {
     }
 
     @Test
+    void anInterruptedSyncOfASnapshotIsNoFailureButOneThatTheDiskFailsIs() throws IOException {
+        String engine = "LocalSnapshotCopier - Fail to sync snapshot writer path=snapshot/temp\n";
+        String node = "CheckedSnapshots - The snapshot that the leader sent could not be written\n";
+        assertThat(found("n2", "00:00:15.000", engine)).isEmpty();
+        assertThat(found("n2", "00:00:15.000", node)).hasSize(1);
+    }
+
+    @Test
     void aSnapshotWhoseListOfFilesDidNotComeIsNoFailureButOneWhoseListIsUnreadable()
             throws IOException {
         String list = "LocalSnapshotMetaTable - ";
