@@ -56,6 +56,31 @@ class MaxHoldTest extends SimulatedClient {
     }
 
     @Test
+    void anEarlierClockJumpDoesNotLengthenANewHold() {
+        openSession();
+        loop.advance(TTL);
+        server.node().advanceClusterClock(5_000);
+        CompletableFuture<LockGrant> future =
+                lock.acquireAsync(AcquireOptions.defaults().maxHold(Duration.ofSeconds(1)));
+        loop.advance(ROUND_TRIP);
+        assertThat(valueOf(future).remaining())
+                .isBetween(Duration.ofMillis(980), Duration.ofMillis(990));
+    }
+
+    @Test
+    void aGrantPushedRightAfterAClockJumpGetsItsMaxHoldAndNoMore() {
+        server.strangerLocks("k");
+        CompletableFuture<LockGrant> future =
+                lock.acquireAsync(AcquireOptions.defaults().maxHold(Duration.ofSeconds(1)));
+        loop.advance(Duration.ofMillis(10_500));
+        server.node().advanceClusterClock(5_000);
+        server.strangerUnlocks("k");
+        loop.advance(ROUND_TRIP);
+        assertThat(valueOf(future).remaining())
+                .isBetween(Duration.ofMillis(980), Duration.ofMillis(990));
+    }
+
+    @Test
     void aTryWhoseHoldIsOverBeforeItsGrantArrivesComesBackEmpty() {
         openSession();
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.GRANTED;

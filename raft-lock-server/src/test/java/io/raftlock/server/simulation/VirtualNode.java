@@ -69,6 +69,11 @@ public final class VirtualNode<L extends ReplicatedLog> {
         return clock.clusterMillis();
     }
 
+    /** Makes the cluster clock of this leader jump forward. */
+    public void advanceClusterClock(long millis) {
+        clock.cluster().start(log.leadership().term(), clusterMillis() + millis, clock.nanos());
+    }
+
     /**
      * Accepts a connection.
      *

@@ -9,19 +9,37 @@ package io.raftlock.client.internal.hold;
  * faster than the local one, so it does not reach a deadline before {@code sent + 0.99 (deadline -
  * clock)}. Each answer gives such a bound and all of them hold, so the latest one is used: {@code
  * base} is the greatest {@code sent - 0.99 clock} seen.
+ *
+ * <p>If the leader's clock jumps forward or this process's clock stops, the earlier bounds are too
+ * late. A message that shows the cluster clock to be ahead of them replaces them with an estimate,
+ * which is too late by that message's delay at most and lasts until the next answer.
  */
 public final class LocalDeadlines {
     /** Nanoseconds in a millisecond, less 1 % for the drift between the clocks. */
     private static final long SAFE_NANOS_PER_MILLI = 990_000;
 
+    /** The cluster clock is rounded down to milliseconds. */
+    private static final long ROUNDING_NANOS = 1_000_000;
+
     private boolean known;
+    private boolean estimated;
     private long base;
+
+    /** Replaces the bound if it says that the cluster clock cannot have reached this time yet. */
+    public void reached(long clockMillis, long nowNanos) {
+        long latest = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
+        if (known && base - latest > ROUNDING_NANOS) {
+            base = latest;
+            estimated = true;
+        }
+    }
 
     public void sample(long sentNanos, long clockMillis) {
         long candidate = sentNanos - clockMillis * SAFE_NANOS_PER_MILLI;
-        if (!known || candidate - base > 0) {
+        if (!known || estimated || candidate - base > 0) {
             base = candidate;
             known = true;
+            estimated = false;
         }
     }
 

@@ -314,6 +314,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** Handles a message that is not an answer. */
     void pushed(Response response) {
         if (response instanceof Response.Granted granted) {
+            holds.checkClock(granted.clockMillis());
             granted(granted.grant());
         } else if (response instanceof Response.Recall recall) {
             recalled(recall, loop.nanoTime());

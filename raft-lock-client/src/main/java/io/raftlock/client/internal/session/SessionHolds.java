@@ -52,13 +52,21 @@ final class SessionHolds {
     /** Learns the cluster clock from an answer. */
     void sampleClock(NumberedRequest request, Response.Granted granted, long sentNanos) {
         if (request.wasSentOnce()) {
-            // The answer to a retry may be the first one, with the clock of that time.
             sampleClock(granted.clockMillis(), sentNanos);
+        } else {
+            // The answer to a retry may be the first one, with the clock of that time.
+            checkClock(granted.clockMillis());
         }
     }
 
     void sampleClock(long clockMillis, long sentNanos) {
+        checkClock(clockMillis);
         deadlines.sample(sentNanos, clockMillis);
+    }
+
+    /** Detects a clock jump from a cluster time of any age, such as that of a push. */
+    void checkClock(long clockMillis) {
+        deadlines.reached(clockMillis, loop.nanoTime());
     }
 
     /** Returns the hold that the cluster has granted, which may be over already. */

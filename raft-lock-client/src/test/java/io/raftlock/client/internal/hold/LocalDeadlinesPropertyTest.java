@@ -26,9 +26,9 @@ class LocalDeadlinesPropertyTest {
         for (int answer = random.nextInt(20); answer > 0; answer--) {
             double sent = now + random.nextInt(1_000) * NANOS_PER_MILLI;
             double answered = sent + random.nextInt(500) * NANOS_PER_MILLI;
-            clock.sample(
-                    localStart + (long) sent,
-                    (long) (clusterStartMillis + answered * rate / NANOS_PER_MILLI));
+            long clockMillis = (long) (clusterStartMillis + answered * rate / NANOS_PER_MILLI);
+            clock.reached(clockMillis, localStart + (long) answered);
+            clock.sample(localStart + (long) sent, clockMillis);
             now = answered;
         }
         double asked = now;
@@ -39,6 +39,23 @@ class LocalDeadlinesPropertyTest {
         long local = clock.localDeadline(deadlineMillis, localStart + (long) asked, holdMillis);
         double atCluster = clusterStartMillis + (local - localStart) * rate / NANOS_PER_MILLI;
         assertThat(atCluster).isLessThanOrEqualTo(deadlineMillis + 0.001);
+    }
+
+    @Property
+    void theFirstAnswerAfterAClockJumpMakesDeadlinesSafeAgain(@ForAll long seed) {
+        Random random = new Random(seed);
+        long start = random.nextLong();
+        LocalDeadlines clock = new LocalDeadlines();
+        clock.sample(start, 0);
+        long jumpMillis = 1_000L + random.nextInt(20_000);
+        long sentMillis = random.nextInt(10_000);
+        long answeredMillis = sentMillis + random.nextInt(400);
+        long arrivedMillis = answeredMillis + random.nextInt(400);
+        clock.reached(answeredMillis + jumpMillis, start + arrivedMillis * 1_000_000);
+        clock.sample(start + sentMillis * 1_000_000, answeredMillis + jumpMillis);
+        long endMillis = arrivedMillis + 1 + random.nextInt(1_000);
+        long local = clock.localDeadline(endMillis + jumpMillis, start, 1);
+        assertThat(local - start).isLessThanOrEqualTo(endMillis * 1_000_000);
     }
 
     @Property
