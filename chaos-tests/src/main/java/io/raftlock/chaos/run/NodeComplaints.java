@@ -53,6 +53,13 @@ final class NodeComplaints {
                             "(?s)RpcRequestProcessor - handleRequest .*"
                                     + "NullPointerException: curCopier\n[^\n]*\n[^\n]*"
                                     + "SnapshotExecutorImpl\\.installSnapshot\\("),
+                    // A failed heartbeat makes the leader forget that it is sending a snapshot, and
+                    // its retry timer starts another transfer. That attempt fails before it changes
+                    // anything. Replication continues when the first one succeeds or times out.
+                    Pattern.compile(
+                            "(?s)LogThreadPoolExecutor - Uncaught exception in pool: [^\n]*\n"
+                                    + "[^\n]* already has a snapshot reader, current state is Probe"
+                                    + "\n.*Replicator\\.onBlockTimeoutInNewThread\\("),
                     // A snapshot that is being received when another leader is there: the engine
                     // interrupts the thread that stores it. Any other exception is a failure.
                     Pattern.compile(

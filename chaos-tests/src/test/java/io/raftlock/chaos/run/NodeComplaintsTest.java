@@ -106,6 +106,28 @@ class NodeComplaintsTest {
     }
 
     @Test
+    void aRetryTimerThatFiresWhileASnapshotIsSentIsNoFailure() throws IOException {
+        String error =
+                """
+                LogThreadPoolExecutor - Uncaught exception in pool: JRAFT_RPC_CLOSURE_EXECUTOR, x.
+                java.lang.IllegalArgumentException: Replicator [raft-lock, n2:9000, Follower] \
+                already has a snapshot reader, current state is Probe
+                  at a.b.Replicator.installSnapshot(Replicator.java:636)
+                  at a.b.Replicator.sendEmptyEntries(Replicator.java:778)
+                  at a.b.Replicator.sendProbeRequest(Replicator.java:1731)
+                  at a.b.Replicator.continueSending(Replicator.java:1011)
+                  at a.b.Replicator.onBlockTimeoutInNewThread(Replicator.java:968)
+                """;
+        assertThat(found("n2", "00:00:15.000", error)).isEmpty();
+        // From this caller, the exception would stop the follower's heartbeats.
+        String ofHeartbeat = error.replace("onBlockTimeoutInNewThread", "onHeartbeatReturned");
+        assertThat(found("n2", "00:00:15.000", ofHeartbeat)).hasSize(1);
+        assertThat(found("n2", "00:00:15.000", error.replace("Probe\n", "Replicate\n"))).hasSize(1);
+        assertThat(found("n2", "00:00:15.000", error.replace("snapshot reader", "timer")))
+                .hasSize(1);
+    }
+
+    @Test
     void aHarmlessErrorDoesNotExcuseTheOneBeforeIt() throws IOException {
         String errors = "NodeImpl - it went wrong\nERROR NodeImpl - Fail to add a replicator\n";
         assertThat(found("n2", "00:00:15.000", errors)).hasSize(1);
