@@ -1,5 +1,6 @@
 package io.raftlock.chaos.checker;
 
+import io.raftlock.chaos.checker.Outages.Outage;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
@@ -7,6 +8,7 @@ import io.raftlock.chaos.history.RunHistory;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 
 /** Measures how long no call succeeded during and after a fault. */
 final class FaultGaps {
@@ -16,6 +18,7 @@ final class FaultGaps {
     private final Evidence evidence;
     private final long[] answers;
     private final NodeStarts starts;
+    private final List<Outage> outages;
 
     /** A period of the run. */
     record Window(long fromNanos, long toNanos) {
@@ -28,6 +31,7 @@ final class FaultGaps {
         this.evidence = evidence;
         answers = okAnswers(evidence.history());
         starts = new NodeStarts(evidence.history());
+        outages = Outages.of(evidence.history(), starts);
     }
 
     /** Returns the period in which a gap counts against a fault. */
@@ -53,8 +57,7 @@ final class FaultGaps {
         for (FaultInterval earlier : evidence.history().faults()) {
             if (!earlier.targets().isEmpty() && earlier.endedNanos() < fault.beganNanos()) {
                 Duration bound = evidence.settings().times().gap(earlier.began().step());
-                int next = firstFrom(earlier.endedNanos());
-                long answered = next < answers.length ? answers[next] : Long.MAX_VALUE;
+                long answered = nextAnswerNanos(earlier.endedNanos());
                 latest =
                         Math.max(
                                 latest, Math.min(answered, earlier.beganNanos() + bound.toNanos()));
@@ -78,22 +81,48 @@ final class FaultGaps {
                 .orElse(Long.MAX_VALUE);
     }
 
+    private long nextAnswerNanos(long nanos) {
+        int next = firstFrom(nanos);
+        return next < answers.length ? answers[next] : Long.MAX_VALUE;
+    }
+
     private int firstFrom(long nanos) {
         int found = Arrays.binarySearch(answers, nanos);
         return found >= 0 ? found : -found - 1;
     }
 
-    /** Returns the longest time without a successful call in a period. */
-    Duration longest(Window window) {
-        long before = window.fromNanos;
+    /**
+     * Returns the longest time without a successful call in the window of a fault. An outage that
+     * other faults caused does not count, and neither does the election that follows it.
+     */
+    Duration longest(FaultInterval fault) {
+        Window window = window(fault);
+        long fromNanos = window.fromNanos;
         long longest = 0;
-        for (int i = firstFrom(window.fromNanos);
-                i < answers.length && answers[i] <= window.toNanos;
-                i++) {
+        for (Outage outage : outages) {
+            if (outage.fromNanos() < window.toNanos && !outage.isCausedBy(fault)) {
+                longest = Math.max(longest, longestNanos(fromNanos, outage.fromNanos()));
+                fromNanos = Math.max(fromNanos, recoveryNanos(outage));
+            }
+        }
+        return Duration.ofNanos(Math.max(longest, longestNanos(fromNanos, window.toNanos)));
+    }
+
+    /** Returns when the cluster recovered from an outage, or when it should have. */
+    private long recoveryNanos(Outage outage) {
+        long boundNanos = evidence.settings().times().recovery().toNanos();
+        return Math.min(nextAnswerNanos(outage.toNanos()), outage.toNanos() + boundNanos);
+    }
+
+    /** Returns the longest time without a successful call in a period, or 0 if it is empty. */
+    private long longestNanos(long fromNanos, long toNanos) {
+        long before = fromNanos;
+        long longest = 0;
+        for (int i = firstFrom(fromNanos); i < answers.length && answers[i] <= toNanos; i++) {
             longest = Math.max(longest, answers[i] - before);
             before = answers[i];
         }
-        return Duration.ofNanos(Math.max(longest, window.toNanos - before));
+        return Math.max(longest, toNanos - before);
     }
 
     private static long[] okAnswers(RunHistory history) {

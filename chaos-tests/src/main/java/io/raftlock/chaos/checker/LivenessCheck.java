@@ -55,9 +55,7 @@ public final class LivenessCheck extends Check {
      */
     public static List<Duration> longestGaps(Evidence evidence) {
         FaultGaps gaps = new FaultGaps(evidence);
-        return evidence.history().faults().stream()
-                .map(fault -> gaps.longest(gaps.window(fault)))
-                .toList();
+        return evidence.history().faults().stream().map(gaps::longest).toList();
     }
 
     /** A bound with its extension by stalls of the machine. */
@@ -86,7 +84,7 @@ public final class LivenessCheck extends Check {
         Duration usual = times.gap(fault.began().step());
         Window window = gaps.window(fault);
         Bound bound = Bound.of(usual, window, evidence.history());
-        Duration gap = gaps.longest(window);
+        Duration gap = gaps.longest(fault);
         if (bound.isBroken(gap)) {
             findings.add(
                     "during and after %s no call succeeded for %,d ms; the bound is %s"

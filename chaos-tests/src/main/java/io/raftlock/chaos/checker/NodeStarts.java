@@ -44,7 +44,8 @@ final class NodeStarts {
                 .reduce(fault.beganNanos(), Math::max);
     }
 
-    private long readyNanos(String node, long startedNanos) {
+    /** Returns when a node had finished a start, or when it should have, if that is earlier. */
+    long readyNanos(String node, long startedNanos) {
         return running.stream()
                 .filter(seen -> seen.node().equals(node) && seen.atNanos() > startedNanos)
                 .mapToLong(Event.NodeSeen::atNanos)
