@@ -13,7 +13,7 @@
   <version>1.0</version>
   <properties>
     <java.version>17</java.version>
-    <raft-lock.version>0.2.0</raft-lock.version>
+    <raft-lock.version>0.3.0</raft-lock.version>
   </properties>
   <dependencies>
     <!-- Only for instances that carry the cluster themselves. -->
