@@ -26,21 +26,16 @@
     <module>process-harness</module>
     <module>engine-queues</module>
     <module>raft-lock-server</module>
-    <module>client-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
-    <module>chaos-tests</module>
     <module>distribution</module>
     <module>raft-lock-embedded</module>
     <module>raft-lock-test</module>
     <module>integrations/maven-resolver</module>
     <module>integrations/shedlock</module>
     <module>integrations/spring-boot</module>
-    <module>integrations/spring-boot-4</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-integration-6</module>
-    <module>examples/spring-boot</module>
-    <module>consumer-tests</module>
   </modules>
   <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
     <connection>scm:git:${repository.url}</connection>
@@ -584,6 +579,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Modules that are built only for their tests. Some need test classes, which -Dquick does not compile. -->
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>client-tests</module>
+        <module>chaos-tests</module>
+        <module>integrations/spring-boot-4</module>
+        <module>examples/spring-boot</module>
+        <module>consumer-tests</module>
+      </modules>
     </profile>
     <profile>
       <!-- For those who only want the jars: no tests, no checks, in a folder of its own. -->

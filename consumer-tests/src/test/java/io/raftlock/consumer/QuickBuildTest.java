@@ -1,0 +1,26 @@
+package io.raftlock.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** {@code mvn -Dquick install} builds the modules outside the profiles, and compiles no tests. */
+class QuickBuildTest {
+    @Test
+    void itBuildsAllPublishedModulesAndNoneThatNeedsTestClasses() {
+        String top = Checkout.read(Checkout.ROOT.resolve("pom.xml"));
+        List<String> modules =
+                Checkout.matches("<module>(.*)</", top.substring(0, top.indexOf("<profiles>")));
+
+        assertThat(modules).containsAll(Release.publishedModules().values());
+        for (String module : modules) {
+            Path pom = Checkout.ROOT.resolve(module).resolve("pom.xml");
+            assertThat(Checkout.elements(pom, "type"))
+                    .as("%s belongs in the profile test-modules", module)
+                    .doesNotContain("test-jar");
+        }
+    }
+}
