@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,65 @@ class RunLauncherTest {
         assertThat(other.describe("signals")).isEmpty();
     }
 
+    /**
+     * Starts a command that dies of SIGTERM. Its child prints that signal, and ends with its input.
+     */
+    private Process startService(String lock) throws IOException {
+        Files.writeString(
+                folder.resolve("child"), "trap 'echo TERM' TERM; echo $$; read -r _; echo done");
+        return start(lock + " --ttl 4s -- sh -c 'bash child; exit'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"front, FRONT", "all, FRONT OTHERS", "front-last, OTHERS FRONT"})
+    void aStopIsOneSigtermAndChildrenShutDownUnderTheLock(String lock, String targets)
+            throws Exception {
+        Process run = startService(lock);
+        assertThat(nextLine(run)).containsOnlyDigits();
+        run.descendants().forEach(started::add);
+        String others = String.join(" ", run.descendants().map(each -> "" + each.pid()).toList());
+
+        installed.run("kill " + targets.replace("FRONT", "" + run.pid()).replace("OTHERS", others));
+
+        assertThat(nextLine(run)).isEqualTo("TERM");
+        // Longer than the processes get that a command leaves behind without a stop request.
+        assertThat(run.waitFor(1_500, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(other.describe(lock)).isPresent();
+        run.getOutputStream().close();
+        assertThat(nextLine(run)).isEqualTo("done");
+        assertThat(exitCode(run)).isEqualTo(143);
+        assertThat(other.describe(lock)).isEmpty();
+    }
+
+    @Test
+    void aShutdownDoesNotOutlastTheLock() throws Exception {
+        Process run = startService("stopping");
+        ProcessHandle child = ProcessHandle.of(Long.parseLong(nextLine(run))).orElseThrow();
+        run.descendants().forEach(started::add);
+        CompletableFuture<Boolean> overlap =
+                other.lock("stopping").acquireAsync().thenApply(grant -> RunProcess.runs(child));
+        Programs.signal(run.pid(), "TERM");
+        assertThat(nextLine(run)).isEqualTo("TERM");
+
+        Programs.signal(run.pid(), "STOP");
+
+        assertThat(overlap.get(Patience.SECONDS, TimeUnit.SECONDS)).isFalse();
+        Programs.signal(run.pid(), "CONT");
+        assertThat(exitCode(run)).isEqualTo(76);
+    }
+
+    /** The name ends within a character of the locale, as many UTF-8 names do in GBK. */
+    @Test
+    void theJobReadsTheNameAsBytesAndKeepsItsLocale() {
+        String script =
+                """
+                . bin/lib-run.sh
+                LC_ALL=C.UTF-8 bash -c "$_rl_job" job 5 printenv RAFT_LOCK_NAME LC_ALL \\
+                    5< <(printf '3 1 /dev/stdin\\nname\\xe9\\n') < <(echo) | cat -v
+                """;
+        assertThat(installed.run(script).lines()).containsExactly("nameM-i", "C.UTF-8");
+    }
+
     @Test
     void anInterruptAlsoStopsTheScriptThatCalledRun() throws Exception {
         Process script =
@@ -184,7 +244,12 @@ class RunLauncherTest {
                     case "reaper" -> reaper;
                     default ->
                             reaper.children()
-                                    .filter(each -> !each.equals(command))
+                                    .filter(
+                                            each ->
+                                                    each.info()
+                                                            .command()
+                                                            .orElse("")
+                                                            .endsWith("/java"))
                                     .findFirst()
                                     .orElseThrow();
                 };

@@ -81,8 +81,9 @@ final class DirectControl implements JobControl {
     }
 
     @Override
-    public Optional<PassedSignal> awaitSignal(Duration longest) throws InterruptedException {
-        return Optional.ofNullable(pending.poll(longest.toNanos(), TimeUnit.NANOSECONDS));
+    public Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException {
+        return Optional.ofNullable(pending.poll(longest.toNanos(), TimeUnit.NANOSECONDS))
+                .map(signal -> new ReceivedSignal(signal, false));
     }
 
     @Override

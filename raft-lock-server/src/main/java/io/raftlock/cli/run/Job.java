@@ -1,10 +1,12 @@
 package io.raftlock.cli.run;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,13 +42,20 @@ final class Job {
             throws IOException {
         List<String> arguments =
                 Stream.concat(Stream.of(gate.toString()), command.stream()).toList();
-        ProcessBuilder builder = inNewSession(GATE, "raft-lock", arguments).inheritIO();
-        builder.environment().putAll(variables);
-        Process process = builder.start();
+        StringBuilder exports = new StringBuilder();
+        variables.forEach((name, value) -> exports.append(export(name, value)));
+        Process process = inNewSession(exports + GATE, "raft-lock", arguments).inheritIO().start();
         return new Job(
                 process.pid(),
                 process::destroyForcibly,
                 process.onExit().thenApply(Process::exitValue));
+    }
+
+    /** Spells out the UTF-8 bytes, because the JVM would encode a variable for its locale. */
+    private static String export(String name, String value) {
+        byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+        return "export %s=$'%s'; "
+                .formatted(name, HexFormat.of().withPrefix("\\x").formatHex(bytes));
     }
 
     /** Returns a shell that reads no start-up files, and whose id is that of its session. */
@@ -72,6 +81,20 @@ final class Job {
 
     boolean hasEnded() throws IOException {
         return hasCommandEnded() && processes().isEmpty();
+    }
+
+    /** Whether a process has moved out of reach of the signals for this service, as snaps do. */
+    boolean hasLeftControlGroup() throws IOException {
+        return processes().stream().anyMatch(Job::isInOtherControlGroup);
+    }
+
+    private static boolean isInOtherControlGroup(ProcessHandle process) {
+        try {
+            Path groups = Path.of("/proc/" + process.pid() + "/cgroup");
+            return Files.mismatch(groups, Path.of("/proc/self/cgroup")) >= 0;
+        } catch (IOException ended) {
+            return false;
+        }
     }
 
     /** Sends SIGKILL to each process. One that is forked meanwhile takes another call. */

@@ -27,7 +27,7 @@ public interface JobControl extends AutoCloseable {
     /** From now on signals are kept for {@link #awaitSignal}. Before, they end this process. */
     void catchSignals();
 
-    Optional<PassedSignal> awaitSignal(Duration longest) throws InterruptedException;
+    Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException;
 
     State state();
 

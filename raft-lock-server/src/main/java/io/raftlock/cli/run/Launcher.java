@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The shell of {@code scripts/lib-run.sh}, which stands between the caller and this JVM. It has
  * forked the job already, so that the job inherits all from the caller and nothing from the JVM. It
- * reports {@code signal NAME} and the job's {@code exit CODE} on one pipe, which a thread of this
- * class reads. The job reads its variables from another.
+ * reports {@code signal NAME}, {@code broadcast NAME} and the job's {@code exit CODE} on one pipe,
+ * which a thread of this class reads. The job reads its variables from another.
  */
 final class Launcher implements JobControl {
     /** The ids of the shell and the job, and the descriptors of the two pipes, with commas. */
@@ -31,7 +31,7 @@ final class Launcher implements JobControl {
     private final long job;
     private final Optional<ProcessHandle> jobHandle;
     private final String start;
-    private final BlockingQueue<PassedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
+    private final BlockingQueue<ReceivedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private volatile boolean isCatching;
     private volatile boolean isGone;
@@ -66,7 +66,7 @@ final class Launcher implements JobControl {
                 if (line.startsWith("exit ")) {
                     exitCode.complete(Integer.valueOf(value));
                 } else {
-                    received(PassedSignal.valueOf(value));
+                    received(PassedSignal.valueOf(value), line.startsWith("broadcast "));
                 }
             }
         } catch (IOException broken) {
@@ -77,10 +77,10 @@ final class Launcher implements JobControl {
         }
     }
 
-    private void received(PassedSignal signal) {
+    private void received(PassedSignal signal, boolean isBroadcast) {
         if (isCatching) {
             // Like the kernel, it drops signals that arrive faster than they are taken.
-            boolean unused = pending.offer(signal);
+            boolean unused = pending.offer(new ReceivedSignal(signal, isBroadcast));
         } else if (signal.isFatal()) {
             System.exit(signal.exitCode());
         }
@@ -97,7 +97,7 @@ final class Launcher implements JobControl {
     }
 
     @Override
-    public Optional<PassedSignal> awaitSignal(Duration longest) throws InterruptedException {
+    public Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException {
         return Optional.ofNullable(pending.poll(longest.toNanos(), TimeUnit.NANOSECONDS));
     }
 

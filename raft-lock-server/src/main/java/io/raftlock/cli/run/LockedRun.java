@@ -35,7 +35,9 @@ public record LockedRun(
             long runningNanos = System.nanoTime();
             while (true) {
                 Optional<PassedSignal> signal =
-                        control.awaitSignal(Supervisor.TICK).filter(PassedSignal::isFatal);
+                        control.awaitSignal(Supervisor.TICK)
+                                .map(ReceivedSignal::signal)
+                                .filter(PassedSignal::isFatal);
                 JobControl.State state = control.state();
                 if (signal.isPresent() || state == JobControl.State.GONE) {
                     return signal.map(PassedSignal::exitCode).orElse(PassedSignal.KILLED);

@@ -8,6 +8,7 @@ import io.raftlock.server.config.PrintableText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +29,13 @@ final class Supervisor {
     private final RunListener listener;
     private final CompletableFuture<LossReason> loss;
     private final CompletableFuture<String> request;
+    private final PendingSignals signals = new PendingSignals();
     private boolean isLost;
+
+    /** After SIGTERM, its sender decides how long the job's processes may take to end. */
+    private boolean isStopping;
+
+    private long commandEndCentis = Long.MAX_VALUE;
 
     /** When what the command has left behind is killed. */
     private long leftoversCentis = Long.MAX_VALUE;
@@ -73,7 +80,7 @@ final class Supervisor {
         Deadlines sent = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
         watchdog.guard(job, sent);
         while (true) {
-            control.awaitSignal(TICK).ifPresent(signal -> watchdog.signal(signal.name()));
+            forwardSignals(job);
             // Read first: what ended while the lock is found to be safe has ended under it.
             boolean hasEnded = job.hasEnded();
             Deadlines next = sent.next(Deadlines.nowCentis(), grant.remaining(), ttl);
@@ -104,10 +111,34 @@ final class Supervisor {
             if (hasEnded || mustDie) {
                 return;
             }
-            if (job.hasCommandEnded() && leftoversCentis == Long.MAX_VALUE) {
-                watchdog.terminate();
-                leftoversCentis = now + next.killCentis() - next.termCentis();
+            if (job.hasCommandEnded() && !isStopping) {
+                endLeftovers(now, next);
             }
+        }
+    }
+
+    /** Waits up to a tick for a signal, and passes on those that the job has not received. */
+    private void forwardSignals(Job job) throws IOException, InterruptedException {
+        Optional<ReceivedSignal> received = control.awaitSignal(TICK);
+        long now = Deadlines.nowCentis();
+        if (received.isPresent()) {
+            signals.add(received.get(), now);
+            isStopping |= received.get().signal() == PassedSignal.TERM;
+        }
+        for (ReceivedSignal settled : signals.takeSettled(now)) {
+            if (!settled.isBroadcast() || job.hasLeftControlGroup()) {
+                watchdog.signal(settled.signal().name());
+            }
+        }
+    }
+
+    /** Waits first, because the command may have died of a SIGTERM that is yet to be reported. */
+    private void endLeftovers(long nowCentis, Deadlines deadlines) {
+        commandEndCentis = Math.min(commandEndCentis, nowCentis);
+        if (leftoversCentis == Long.MAX_VALUE
+                && nowCentis - commandEndCentis >= PendingSignals.SETTLE_CENTIS) {
+            watchdog.terminate();
+            leftoversCentis = nowCentis + deadlines.killCentis() - deadlines.termCentis();
         }
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,20 @@ class JobTest {
             awaitEnd(job);
         }
         assertThat(folder.resolve("ran")).exists();
+    }
+
+    @Test
+    void variablesArriveAsUtf8() throws Exception {
+        Duration lease = Duration.ofMinutes(10);
+        String name = "订单锁 '$x\\";
+        Path file = folder.resolve("name");
+        List<String> command = List.of("sh", "-c", "printenv NAME >\"$0\"", file.toString());
+        try (Watchdog watchdog = Watchdog.start()) {
+            Job job = Job.prepare(watchdog.gate(), command, Map.of("NAME", name));
+            watchdog.guard(job, Deadlines.of(Deadlines.nowCentis(), lease, lease));
+            awaitEnd(job);
+        }
+        assertThat(Files.readString(file)).isEqualTo(name + "\n");
     }
 
     /** A process that stayed would keep the output open, and a script that reads it would hang. */
