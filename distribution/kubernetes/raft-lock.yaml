@@ -89,6 +89,8 @@ metadata:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.3.0"
+  annotations:
+    checksum/pod: "0c5a3805cb5fb428343f2fee8092980a40e3e4f16d2f265b57b7c3cdc7a18a9d"
 spec:
   serviceName: raft-lock
   replicas: 3

@@ -36,6 +36,10 @@ apiHosts: []
 # For example -Xmx2g. If you raise the heap, also raise the memory in "resources".
 javaOptions: ""
 
+# Serves Redis lock clients on port 7701 of the API Service. Its settings go into config.redis.
+redis:
+  enabled: false
+
 # Set existingSecret or certManager.enabled to turn TLS on.
 tls:
   # A Secret with tls.crt, tls.key and ca.crt.
@@ -97,6 +101,7 @@ nodeAffinity: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# For the pods of both the nodes and the Jobs.
 podAnnotations: {}
 podLabels: {}
 

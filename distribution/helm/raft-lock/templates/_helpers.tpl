@@ -99,8 +99,10 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 metadata:
   # Not the nodes' name, or their Services and disruption budget would select this pod.
   labels:
-    app.kubernetes.io/name: {{ $name }}-job
-    app.kubernetes.io/instance: {{ $root.Release.Name }}
+    {{- merge (dict "app.kubernetes.io/name" (printf "%s-job" $name) "app.kubernetes.io/instance" $root.Release.Name) $root.Values.podLabels | toYaml | nindent 4 }}
+  {{- with $root.Values.podAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   restartPolicy: Never
   {{- include "raft-lock.pod" $root | nindent 2 }}

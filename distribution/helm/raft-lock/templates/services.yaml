@@ -28,3 +28,7 @@ spec:
   selector: {{- include "raft-lock.selector" . | nindent 4 }}
   ports:
     - {name: api, port: 7601}
+    {{- if (.Values.redis).enabled }}
+    # By name, so that a rollout sends no clients to pods that do not have the port yet.
+    - {name: redis, port: 7701, targetPort: redis}
+    {{- end }}

@@ -5,7 +5,8 @@ fullnameOverride: locks
 clusterDomain: example.test
 adminSecret: {existingSecret: admin, key: secret}
 logLevel: debug
-config: {session: {min-ttl: 5s}, limits: {connections: 20000}}
+config: {session: {min-ttl: 5s}, limits: {connections: 20000}, redis: {max-ttl: 1h, allow-no-expiry: true}}
+redis: {enabled: true}
 apiHosts: [locks.example.org]
 javaOptions: -Xmx2g -XX:+UseZGC
 tls:

@@ -101,10 +101,8 @@ record Container(Kubelet kubelet, JsonNode pod, Image image) {
             }
             value.ifPresent(text -> variables.put(variable.path("name").asText(), text));
         }
-        image.environment()
-                .forEach(
-                        (key, text) ->
-                                variables.putIfAbsent(key, text.replace("0.0.0.0", address())));
+        image.environment().forEach(variables::putIfAbsent);
+        variables.replaceAll((key, text) -> text.replace("0.0.0.0", address()));
         variables.put("JAVA_HOME", Unpacked.JAVA_HOME);
         variables.put("RAFT_LOCK_CACHE_DIR", "none");
         variables.merge(

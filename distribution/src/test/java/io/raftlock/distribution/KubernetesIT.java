@@ -29,6 +29,7 @@ class KubernetesIT {
     private static final String TEMPLATE =
             "helm template raft-lock helm/raft-lock --set image.repository=$image ";
     private static final String INSTALL = TEMPLATE.replace("template", "install");
+    private static final String UPGRADE = "helm upgrade raft-lock helm/raft-lock --reuse-values ";
     private static final String VALIDATE =
             "kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f ";
     private static final String CLI = "kubectl exec raft-lock-0 -- raft-lock ";
@@ -109,6 +110,85 @@ class KubernetesIT {
         assertThat(chart.get("CronJob", "raft-lock-backup").path("spec").findValues(label))
                 .isNotEmpty()
                 .doesNotContain(selector.path(label));
+    }
+
+    @Test
+    void jobsGetTheLabelsAndAnnotationsOfThePodsButNotTheNameThatSelectsTheNodes()
+            throws IOException {
+        Manifests all = render("--set bootstrap=true -f " + resource("all-values.yaml"));
+
+        for (JsonNode job :
+                List.of(all.get("Job", "locks-bootstrap"), all.get("CronJob", "locks-backup"))) {
+            JsonNode pod = job.findPath("template").path("metadata");
+            assertThat(pod.at("/labels/team").asText()).isEqualTo("platform");
+            assertThat(pod.at("/annotations/team").asText()).isEqualTo("platform");
+            assertThat(pod.path("labels").path("app.kubernetes.io/name").asText())
+                    .isEqualTo("locks-job");
+        }
+    }
+
+    @Test
+    void theApiServiceHasTheRedisPortOnlyIfItIsEnabled() throws IOException {
+        Manifests chart = render("--set redis.enabled=true");
+
+        assertThat(chart.get("Service", "raft-lock-api").at("/spec/ports/1/targetPort").asText())
+                .isEqualTo("redis");
+        assertThat(chart.get("StatefulSet", "raft-lock").findPath("ports"))
+                .contains(Manifests.YAML.readTree("{name: redis, containerPort: 7701}"));
+        assertThat(shell.run(TEMPLATE)).doesNotContain("7701");
+        assertThat(shell.run(TEMPLATE + "--set redis=null"))
+                .as("with the values of an older chart, as --reuse-values passes them")
+                .doesNotContain("7701");
+    }
+
+    @Test
+    void anUpgradeIsRefusedOnlyIfItRestartsAPodThatTheMajorityDependsOn() {
+        String restart = UPGRADE + "--dry-run=server --set image.tag=next";
+        shell.run(INSTALL);
+        shell.run(restart);
+        setReady(true, true, true);
+        shell.run(restart);
+        setReady(true, true, false);
+        shell.run(restart);
+
+        setReady(true, false, true);
+        assertThat(shell.refusal(restart))
+                .contains("restart raft-lock-2", "(not ready: raft-lock-1)");
+        assertThat(shell.refusal(restart + ",replicas=5")).contains("(not ready: raft-lock-1)");
+        shell.run(UPGRADE + "--set logLevel=debug,replicas=5");
+
+        setReady(true, false, true, true, true);
+        shell.run(restart);
+        assertThat(shell.refusal(restart + ",replicas=3")).contains("(not ready: raft-lock-1)");
+
+        // The finalizer keeps the pod terminating, and still ready.
+        shell.run(
+                """
+                kubectl patch pod raft-lock-0 -p '{"metadata":{"finalizers":["example.org/keep"]}}'
+                kubectl delete pod raft-lock-0 --wait=false
+                """);
+        assertThat(shell.refusal(restart)).contains("(not ready: raft-lock-0, raft-lock-1)");
+
+        shell.run("kubectl annotate statefulset raft-lock checksum/pod-");
+        assertThat(shell.refusal(UPGRADE))
+                .as("after an older chart")
+                .contains("the majority depends on it");
+    }
+
+    /** Sets the status of the pods, by ordinal, while no kubelet runs. */
+    private void setReady(boolean... isReady) {
+        for (int i = 0; i < isReady.length; i++) {
+            String pod =
+                    "/api/v1/namespaces/%s/pods/raft-lock-%d".formatted(kubelet.namespace(), i);
+            Await.value(pod + " exists", Unpacked.BOUND, () -> api.get(pod));
+            api.change(
+                    "PATCH",
+                    pod + "/status",
+                    """
+                    {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
+                    """
+                            .formatted(isReady[i] ? "True" : "False"));
+        }
     }
 
     @Test
@@ -223,8 +303,7 @@ class KubernetesIT {
         shell.run(INSTALL + "--set bootstrap=true,replicas=5 --wait");
         assertVoters(5);
 
-        shell.run(
-                "helm upgrade raft-lock helm/raft-lock --reuse-values --set replicas=3 --no-hooks");
+        shell.run(UPGRADE + "--set replicas=3 --no-hooks");
         shell.run(AWAIT_SETUP);
 
         assertVoters(3);
@@ -248,6 +327,7 @@ class KubernetesIT {
         String secret = shell.run(SECRET);
         Holder first = hold();
 
+        upgradeWhileAPodIsDown();
         scaleUpLoseAVolumeAndScaleDown();
         repeatHarmlessly("A volume is lost");
         backUp();
@@ -274,6 +354,34 @@ class KubernetesIT {
         second.assertHasLost();
         repeatHarmlessly("Restore a backup");
         third.assertHolds();
+    }
+
+    /** The same rollout opens the Redis port. */
+    private void upgradeWhileAPodIsDown() throws IOException {
+        List<String> steps = Section.of("kubernetes.md", "Upgrade an unhealthy cluster").blocks();
+        String openRedis = UPGRADE + "--set redis.enabled=true,config.redis.max-ttl=5s";
+        String healthy = "kubectl get pods raft-lock-1 raft-lock-2" + UIDS;
+        String before = shell.run(healthy);
+        shell.run(
+                """
+                kubectl create configmap raft-lock-maintenance --from-literal=pods=raft-lock-0
+                kubectl delete pod raft-lock-0 --now
+                kubectl wait pod/raft-lock-0 --for=create --timeout=3m
+                kubectl wait pod/raft-lock-0 --for=jsonpath='{.status.phase}'=Running --timeout=3m
+                kubectl delete configmap raft-lock-maintenance
+                """);
+        assertThat(shell.refusal(openRedis)).contains("Upgrade an unhealthy cluster");
+
+        shell.run(steps.get(0));
+        assertThat(shell.run(openRedis)).contains("rollouts are paused");
+        shell.run("tag=2\n" + steps.get(1));
+        assertThat(shell.run(healthy)).isEqualTo(before);
+        shell.run(steps.get(2));
+
+        for (String pod : PODS) {
+            String ping = "exec 3<>/dev/tcp/%s/7701; printf 'PING\\r\\n' >&3; head -n 1 <&3";
+            assertThat(shell.run(ping.formatted(kubelet.address(pod)))).isEqualTo("+PONG");
+        }
     }
 
     private void scaleUpLoseAVolumeAndScaleDown() throws IOException {
