@@ -8,6 +8,8 @@ RUN groupadd --gid 10001 raft-lock \
 COPY lib /opt/raft-lock/lib/
 COPY bin/raft-lock bin/class-data bin/lib*.sh /opt/raft-lock/bin/
 COPY raft-lock-server-*.jar /opt/raft-lock/
+# The archive may have been unpacked with a strict umask.
+RUN find /opt/raft-lock ! -perm -o=r -exec chmod a+rX {} +
 # A built-in class-data archive speeds up commands, even in a container that runs only one.
 RUN /opt/raft-lock/bin/class-data || echo "The commands will start without an archive."
 

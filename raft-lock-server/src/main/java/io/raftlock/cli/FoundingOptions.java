@@ -211,7 +211,7 @@ final class FoundingOptions {
                     "Do not repeat this command on %s: start them with empty data directories, and they will be added.%n",
                     others);
         }
-        warnOfOwner(config.dataDir(), output);
+        noteRootAsOwner(config.dataDir(), out);
         output.printIfJson(
                 json(config, "founded")
                         .put("oldDataDir", kept.map(Path::toString).orElse(null))
@@ -219,17 +219,13 @@ final class FoundingOptions {
                         .put("graceMillis", graceMillis));
     }
 
-    /** Warns if root has written into the directory of a service, whose node could not start. */
-    private static void warnOfOwner(Path dataDir, Output output) {
-        Path directory = dataDir.toAbsolutePath();
+    /** Root keeps the data if nothing shows which user the node runs as. */
+    private static void noteRootAsOwner(Path dataDir, PrintWriter out) {
         try {
-            String expected = Files.getOwner(directory.resolveSibling("")).getName();
-            if (Files.getOwner(directory).getName().equals("root") && !expected.equals("root")) {
-                output.err()
-                        .printf(
-                                "raft-lock: the new data belongs to root: if the node runs as %s, run \"chown -R %s: %s\" first%n",
-                                expected, expected, directory);
-                output.err().flush();
+            if (Files.getOwner(dataDir.resolve("identity")).getName().equals("root")) {
+                out.printf(
+                        "The data belongs to root. If the node runs as another user, run \"chown -R USER: %s\" first.%n",
+                        dataDir.toAbsolutePath());
             }
         } catch (IOException | UnsupportedOperationException unknown) {
             // The node reports a directory that it cannot write.

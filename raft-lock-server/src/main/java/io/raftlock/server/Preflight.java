@@ -5,14 +5,23 @@ import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.storage.DataDirectory;
+import io.raftlock.server.raft.storage.DataFiles;
 import io.raftlock.server.raft.storage.Disks;
 import io.raftlock.server.tls.NodeTls;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Checks whether a node can start with its configuration, before anything is written. This is for
@@ -28,17 +37,37 @@ public final class Preflight {
      * @throws ConfigException naming the first key whose value cannot be used
      */
     public static void check(NodeConfig whole) {
+        checkHost(whole, true);
+    }
+
+    /**
+     * Like {@link #check(NodeConfig)}, for a node that may be running, so its ports may be in use.
+     * Also checks what the start would find out next: whose data the directory holds, and that
+     * RocksDB loads.
+     */
+    public static void checkForRestart(NodeConfig whole) throws NodeStartException {
+        checkHost(whole, false);
         ServerConfig config = whole.server();
-        requireFree("raft-address", config.raftAddress());
-        requireFree("client-address", config.clientAddress());
-        config.adminAddress().ifPresent(address -> requireFree("admin-address", address));
-        config.apiAddress().ifPresent(address -> requireFree("api-address", address));
-        whole.redis().address().ifPresent(address -> requireFree(RedisConfig.ADDRESS, address));
+        Optional<String> unused =
+                DataDirectory.membership(
+                        config.dataDir(), config.cluster(), config.nodeId(), Function.identity());
+        Engine.prepareStorage(config.dataDir());
+    }
+
+    private static void checkHost(NodeConfig whole, boolean needsPorts) {
+        ServerConfig config = whole.server();
+        Map<String, HostPort> addresses = new LinkedHashMap<>();
+        addresses.put("raft-address", config.raftAddress());
+        addresses.put("client-address", config.clientAddress());
+        config.adminAddress().ifPresent(address -> addresses.put("admin-address", address));
+        config.apiAddress().ifPresent(address -> addresses.put("api-address", address));
+        whole.redis().address().ifPresent(address -> addresses.put(RedisConfig.ADDRESS, address));
+        addresses.forEach((key, address) -> tryListening(key, address, needsPorts));
         requireUsable(config.dataDir());
         config.tls().ifPresent(tls -> NodeTls.check(tls, whole.requiresExtendedKeyUsage()));
     }
 
-    private static void requireFree(String key, HostPort address) {
+    private static void tryListening(String key, HostPort address, boolean needsPort) {
         InetSocketAddress resolved = address.resolve();
         if (resolved.isUnresolved()) {
             throw new ConfigException(
@@ -47,36 +76,54 @@ public final class Preflight {
                             .formatted(address.host()));
         }
         try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(resolved);
+            socket.bind(needsPort ? resolved : new InetSocketAddress(resolved.getAddress(), 0));
         } catch (IOException cannotListen) {
+            String advice =
+                    needsPort
+                            ? "stop the process that uses the port, or set another address"
+                            : "set an address of this machine";
             throw new ConfigException(
                     key,
-                    ("cannot listen on %s (%s): stop the process that uses the port,"
-                                    + " or set another address")
-                            .formatted(address, cannotListen.getMessage()));
+                    "cannot listen on %s (%s): %s"
+                            .formatted(address, cannotListen.getMessage(), advice));
         }
     }
 
     private static void requireUsable(Path dataDir) {
-        Path existing = dataDir;
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
+        // The engine takes paths as text.
+        if (dataDir.toString().indexOf('\uFFFD') >= 0) {
+            throw new ConfigException(
+                    "data-dir",
+                    "%s is not valid text in this locale: use a path in UTF-8, and a UTF-8 locale"
+                            .formatted(dataDir));
         }
+        Path existing = Disks.nearestExisting(dataDir);
         if (!Files.isDirectory(existing)) {
             throw new ConfigException(
                     "data-dir", "%s is a file, expected a directory".formatted(existing));
         }
-        if (Disks.isReadOnly(existing)) {
-            throw new ConfigException(
-                    "data-dir",
-                    "%s is on a read-only file system: find out why, and mount it read-write"
-                            .formatted(existing));
+        try {
+            Disks.tryWriting(existing);
+            Optional<Path> closed = DataFiles.findInaccessible(dataDir);
+            if (closed.isPresent()) {
+                throw new ConfigException(
+                        "data-dir",
+                        "user %2$s has no access to %1$s: correct its owner with \"chown -R %2$s: %3$s\", or its permissions"
+                                .formatted(closed.get(), System.getProperty("user.name"), dataDir));
+            }
+        } catch (IOException failure) {
+            throw new ConfigException("data-dir", explain(existing, failure));
         }
-        if (!Files.isWritable(existing)) {
-            throw new ConfigException(
-                    "data-dir",
-                    "%s is not writable: give write access to the user that runs the node"
-                            .formatted(existing));
+    }
+
+    private static String explain(Path directory, IOException failure) {
+        if (failure instanceof AccessDeniedException) {
+            return directory + " is not writable: give write access to the user that runs the node";
         }
+        if (Disks.isReadOnly(directory)) {
+            return directory
+                    + " is on a read-only file system: find out why, and mount it read-write (under systemd, add it to ReadWritePaths)";
+        }
+        return String.valueOf(DataDirectory.unusable(directory, failure).getMessage());
     }
 }

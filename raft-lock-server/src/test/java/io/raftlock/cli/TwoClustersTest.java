@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The mistakes that would leave two clusters with one name. */
 class TwoClustersTest {
@@ -87,7 +88,7 @@ class TwoClustersTest {
     }
 
     @Test
-    void restoreWarnsIfRootOwnsTheDataOfAService() throws IOException {
+    void restoreByRootLeavesTheDataToTheService() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"));
         machines.configured().forEach(Machine::wipe);
         Files.setOwner(
@@ -98,7 +99,12 @@ class TwoClustersTest {
                         .lookupPrincipalByName("nobody"));
         CapturedProgram shell = n1.shell();
         assertThat(shell.run("restore", backup)).isZero();
-        assertThat(shell.err()).contains("chown -R nobody: " + n1.data);
+        try (Stream<Path> files = Files.walk(n1.data)) {
+            assertThat(files)
+                    .hasSizeGreaterThan(5)
+                    .allSatisfy(
+                            file -> assertThat(Files.getOwner(file).getName()).isEqualTo("nobody"));
+        }
     }
 
     @Test

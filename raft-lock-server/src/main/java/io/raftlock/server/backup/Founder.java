@@ -40,7 +40,7 @@ public final class Founder implements AutoCloseable {
      * @throws NodeStartException if the node runs, or the directory is not its own
      */
     public static Founder open(ServerConfig config) throws NodeStartException {
-        Engine.prepareStorage();
+        Engine.prepareStorage(config.dataDir());
         return new Founder(
                 config, OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.storage.Disks;
 
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
@@ -78,11 +79,13 @@ public final class Engine {
     /**
      * Loads RocksDB and sets its options. Must be called before the first node starts.
      *
+     * @param dataDir stands in for a temporary directory that is read-only, full or mounted noexec
      * @throws NodeStartException if RocksDB cannot run on this machine
      */
-    public static synchronized void prepareStorage() throws NodeStartException {
+    public static synchronized void prepareStorage(Path dataDir) throws NodeStartException {
         if (!isStoragePrepared) {
-            RocksLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
+            RocksLibrary.load(
+                    Path.of(System.getProperty("java.io.tmpdir")), Disks.nearestExisting(dataDir));
             registerStorageOptions();
             isStoragePrepared = true;
         }

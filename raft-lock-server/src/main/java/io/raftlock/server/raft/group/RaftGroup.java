@@ -146,7 +146,7 @@ public final class RaftGroup implements ReplicatedLog {
     public void start(LogListener listener, List<EntryObserver> observers, LongSupplier stampMillis)
             throws NodeStartException {
         try {
-            Engine.prepareStorage();
+            Engine.prepareStorage(settings.storage().directory());
             Joining member =
                     members.open(
                             new ChangedGroup(

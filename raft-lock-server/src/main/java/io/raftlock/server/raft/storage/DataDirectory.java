@@ -3,6 +3,8 @@ package io.raftlock.server.raft.storage;
 import io.raftlock.server.raft.NodeStartException;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,18 +29,22 @@ public final class DataDirectory implements AutoCloseable {
             "keep it as it is, and rebuild the node from the leader's snapshot, as described in"
                     + " docs/runbook.md under \"Rebuild a node\"";
 
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
     private static final String FORMAT = "format=1";
-    private static final String LOCK = "lock";
+    static final String LOCK = "lock";
     static final String IDENTITY = "identity";
     static final String MEMBERSHIP = "membership";
     static final List<String> PARTS = List.of("log", "meta", "snapshot");
 
     private final Path root;
     private final FileChannel lock;
+    private final FileOwner user;
 
-    private DataDirectory(Path root, FileChannel lock) {
+    private DataDirectory(Path root, FileChannel lock, FileOwner user) {
         this.root = root;
         this.lock = lock;
+        this.user = user;
     }
 
     /**
@@ -74,7 +80,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static boolean isMissingOrEmpty(Path part) {
         String[] inside = part.toFile().list();
-        return inside == null || inside.length == 0;
+        return inside == null || Stream.of(inside).allMatch(DataFiles::isIgnored);
     }
 
     /** Opens the directory for that node; creates it if it does not exist. */
@@ -83,12 +89,16 @@ public final class DataDirectory implements AutoCloseable {
         Identity own = new Identity(cluster, nodeId);
         try {
             checkOwner(root, own);
-            PrivateDirectory.create(root);
+            FileOwner user = FileOwner.ofData(root);
+            PrivateDirectory.create(root, user);
             FileChannel lock = lock(root);
             try {
                 prepare(root, own);
                 PrivateDirectory.restrict(root);
-                return new DataDirectory(root, lock);
+                DataFiles.deleteScratch(root);
+                DataDirectory opened = new DataDirectory(root, lock, user);
+                opened.handOver();
+                return opened;
             } catch (IOException | NodeStartException failure) {
                 lock.close();
                 throw failure;
@@ -116,6 +126,18 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Lets a service use its directory after root has run the node by hand. */
+    private void handOver() {
+        try {
+            user.takeData(root);
+        } catch (IOException failure) {
+            LOG.warn(
+                    "some files in {} still belong to root ({}): run chown -R before another user starts the node",
+                    root,
+                    failure.toString());
+        }
+    }
+
     public Path log() {
         return root.resolve("log");
     }
@@ -135,6 +157,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Lets other processes open it. */
     @Override
     public void close() {
+        handOver();
         try {
             lock.close();
         } catch (IOException ignored) {
@@ -170,13 +193,11 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean isLeftOver(Path file) {
         String name = String.valueOf(file.getFileName());
         if (PARTS.contains(name)) {
-            try (Stream<Path> inside = Files.list(file)) {
-                return inside.findAny().isEmpty();
-            } catch (IOException unreadable) {
-                return false;
-            }
+            return Files.isDirectory(file) && Files.isReadable(file) && isMissingOrEmpty(file);
         }
-        return name.equals(LOCK) || name.equals(IDENTITY + DurableFile.DRAFT);
+        return name.equals(LOCK)
+                || name.equals(IDENTITY + DurableFile.DRAFT)
+                || DataFiles.isIgnored(name);
     }
 
     static FileChannel lock(Path root) throws IOException, NodeStartException {

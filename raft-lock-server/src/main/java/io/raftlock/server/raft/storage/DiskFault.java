@@ -6,7 +6,6 @@ import org.rocksdb.Status;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -85,7 +84,7 @@ public enum DiskFault {
 
     /** Returns what is visibly wrong with the disk now, or null. */
     public static @Nullable DiskFault seenOn(Path path) {
-        Path existing = existing(path);
+        Path existing = Disks.nearestExisting(path);
         if (Disks.isReadOnly(existing)) {
             return READ_ONLY;
         }
@@ -98,18 +97,9 @@ public enum DiskFault {
 
     private static String freeSpace(Path path) {
         try {
-            return ", " + DiskSpace.mib(Disks.freeBytes(existing(path))) + " free";
+            return ", " + DiskSpace.mib(Disks.freeBytes(Disks.nearestExisting(path))) + " free";
         } catch (IOException unknown) {
             return "";
         }
-    }
-
-    /** Returns the path, or its nearest parent that exists. */
-    private static Path existing(Path path) {
-        Path at = path.toAbsolutePath();
-        while (!Files.exists(at) && at.getParent() != null) {
-            at = at.getParent();
-        }
-        return at;
     }
 }

@@ -2,14 +2,23 @@ package io.raftlock.server.raft.storage;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 
 /**
  * The one place that asks about the file system of a path. {@link Files#getFileStore} needs the
  * path's mount point, and fails with "Mount point not found" in a chroot whose root is not one.
  */
 public final class Disks {
+    /**
+     * Starts the names of short-lived files, which a killed process may leave in a data directory.
+     */
+    public static final String SCRATCH_PREFIX = "raft-lock-scratch-";
+
     private Disks() {}
 
     /**
@@ -27,12 +36,41 @@ public final class Disks {
         return Files.getFileStore(path).getUsableSpace();
     }
 
-    /** Returns whether the file system of the path is known to be mounted read-only. */
+    /**
+     * Returns whether the kernel refuses writes to the path for another reason than its
+     * permissions. The mount table cannot tell: a directory may be bind-mounted writable from a
+     * read-only mount.
+     */
     public static boolean isReadOnly(Path path) {
         try {
-            return Files.getFileStore(path).isReadOnly();
-        } catch (IOException unknown) {
+            path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE);
+            return false;
+        } catch (AccessDeniedException | NoSuchFileException otherCause) {
+            return false;
+        } catch (IOException refused) {
+            return mayOwnerWrite(path);
+        }
+    }
+
+    private static boolean mayOwnerWrite(Path path) {
+        try {
+            return Files.getPosixFilePermissions(path).contains(PosixFilePermission.OWNER_WRITE);
+        } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
+    }
+
+    /** Creates and deletes a file in the directory, to find out whether that is possible. */
+    public static void tryWriting(Path directory) throws IOException {
+        Files.deleteIfExists(Files.createTempFile(directory, SCRATCH_PREFIX, null));
+    }
+
+    /** Returns the path, or its nearest parent that exists. */
+    public static Path nearestExisting(Path path) {
+        Path at = path.toAbsolutePath();
+        while (!Files.exists(at) && at.getParent() != null) {
+            at = at.getParent();
+        }
+        return at;
     }
 }

@@ -24,21 +24,26 @@ public final class DurableFile {
         PrivateDirectory.restrictFile(draft);
         force(draft, StandardOpenOption.WRITE);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        force(file.resolveSibling("."), StandardOpenOption.READ);
+        forceName(file);
     }
 
     /** Deletes the file, if it exists, so that it does not reappear after a crash. */
     static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
-            force(file.resolveSibling("."), StandardOpenOption.READ);
+            forceName(file);
         }
     }
 
     /** Renames a file or directory; it has its new name after a crash too. */
     public static void move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        force(to.resolveSibling("."), StandardOpenOption.READ);
-        force(from.resolveSibling("."), StandardOpenOption.READ);
+        forceName(to);
+        forceName(from);
+    }
+
+    /** Makes the file's entry in its directory durable. */
+    public static void forceName(Path file) throws IOException {
+        force(file.resolveSibling("."), StandardOpenOption.READ);
     }
 
     private static void force(Path path, OpenOption mode) throws IOException {

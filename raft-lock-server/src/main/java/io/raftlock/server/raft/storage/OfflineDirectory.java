@@ -33,12 +33,14 @@ public final class OfflineDirectory implements AutoCloseable {
     private final Path root;
     private final FileChannel lock;
     private final Mover mover;
+    private final FileOwner user;
     private boolean wasInterrupted;
 
-    private OfflineDirectory(Path root, FileChannel lock, Mover mover) {
+    private OfflineDirectory(Path root, FileChannel lock, Mover mover, FileOwner user) {
         this.root = root;
         this.lock = lock;
         this.mover = mover;
+        this.user = user;
     }
 
     /**
@@ -55,10 +57,12 @@ public final class OfflineDirectory implements AutoCloseable {
     static OfflineDirectory open(Path root, String cluster, String nodeId, Mover mover)
             throws NodeStartException {
         try {
-            PrivateDirectory.create(root);
+            FileOwner user = FileOwner.ofData(root);
+            PrivateDirectory.create(root, user);
             FileChannel lock = DataDirectory.lock(root);
-            OfflineDirectory opened = new OfflineDirectory(root, lock, mover);
+            OfflineDirectory opened = new OfflineDirectory(root, lock, mover, user);
             try {
+                user.take(root.resolve(DataDirectory.LOCK));
                 delete(root.resolve(DRAFT));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
                     Optional<Path> unused = opened.finish();
@@ -122,6 +126,7 @@ public final class OfflineDirectory implements AutoCloseable {
         try {
             delete(draft);
             content.write(draft);
+            user.takeData(draft);
             mover.move(draft, root.resolve(REPLACEMENT));
             return finish();
         } catch (IOException failure) {
@@ -146,6 +151,8 @@ public final class OfflineDirectory implements AutoCloseable {
                     replacement.resolve(DataDirectory.IDENTITY),
                     root.resolve(DataDirectory.IDENTITY));
         }
+        user.takeData(old);
+        user.takeData(root);
         Optional<Path> kept = Optional.empty();
         if (DataDirectory.hasVoted(old)) {
             kept = Optional.of(freeName());

@@ -26,8 +26,18 @@ final class PrivateDirectory {
 
     private PrivateDirectory() {}
 
-    /** Creates the directory for its owner alone, unless it exists. */
-    static void create(Path root) throws IOException {
+    /** Creates the directory for that user alone, unless it exists. */
+    static void create(Path root, FileOwner user) throws IOException {
+        Path existing = Disks.nearestExisting(root);
+        create(root);
+        for (Path made = root.toAbsolutePath();
+                made != null && !made.equals(existing);
+                made = made.getParent()) {
+            user.take(made);
+        }
+    }
+
+    private static void create(Path root) throws IOException {
         if (hasModes(root)) {
             Path parent = root.toAbsolutePath().getParent();
             if (parent != null && !Files.isDirectory(parent)) {

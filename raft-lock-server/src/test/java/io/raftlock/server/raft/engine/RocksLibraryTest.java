@@ -36,7 +36,7 @@ class RocksLibraryTest {
         private KilledOnceLoaded() {}
 
         public static void main(String[] args) throws NodeStartException {
-            Engine.prepareStorage();
+            Engine.prepareStorage(Path.of("target"));
             try (Options usesTheLibrary = new Options()) {
                 Runtime.getRuntime().halt(usesTheLibrary.createIfMissing() ? 1 : STATUS);
             }

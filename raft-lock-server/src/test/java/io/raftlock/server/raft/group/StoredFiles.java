@@ -141,7 +141,7 @@ public final class StoredFiles {
 
     public static LogStorage open(LogStorage storage) {
         try {
-            Engine.prepareStorage();
+            Engine.prepareStorage(Path.of("target"));
         } catch (NodeStartException impossible) {
             throw new AssertionError(impossible);
         }

@@ -1,0 +1,83 @@
+package io.raftlock.server.raft.storage;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Tells a node's files from the other entries of its data directory. */
+public final class DataFiles {
+    /** What file systems keep at the root of a volume. */
+    private static final Set<String> OF_FILE_SYSTEM = Set.of("lost+found", ".snapshot", ".zfs");
+
+    private DataFiles() {}
+
+    /** Whether an entry with this name leaves a directory as good as empty. */
+    static boolean isIgnored(String name) {
+        return OF_FILE_SYSTEM.contains(name) || name.startsWith(Disks.SCRATCH_PREFIX);
+    }
+
+    /** Returns one of the node's files that this process has no access to, if there is one. */
+    public static Optional<Path> findInaccessible(Path root) throws IOException {
+        return under(root).stream()
+                .filter(
+                        file ->
+                                !Files.isReadable(file)
+                                        || (Files.isDirectory(file) && !Files.isWritable(file)))
+                .filter(Files::exists)
+                .findFirst();
+    }
+
+    /** Returns the node's files and directories, each directory after its contents. */
+    static List<Path> under(Path root) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (String name :
+                List.of(DataDirectory.LOCK, DataDirectory.IDENTITY, DataDirectory.MEMBERSHIP)) {
+            collect(root.resolve(name), found);
+        }
+        for (String part : DataDirectory.PARTS) {
+            collect(root.resolve(part), found);
+        }
+        return found;
+    }
+
+    /** Adds the path and what is below it, without following links. */
+    static void collect(Path path, List<Path> found) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : entries(path)) {
+                if (!isIgnored(String.valueOf(entry.getFileName()))) {
+                    collect(entry, found);
+                }
+            }
+        }
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            found.add(path);
+        }
+    }
+
+    /** Deletes the scratch files of killed processes, as far as this user may. */
+    static void deleteScratch(Path root) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path entry : entries(root)) {
+            if (String.valueOf(entry.getFileName()).startsWith(Disks.SCRATCH_PREFIX)) {
+                collect(entry, found);
+            }
+        }
+        found.forEach(file -> file.toFile().delete());
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.toList();
+        } catch (AccessDeniedException | NoSuchFileException closedOrGone) {
+            return List.of();
+        }
+    }
+}
