@@ -23,6 +23,7 @@
       <includes>
         <include>lib.sh</include>
         <include>lib-class-data.sh</include>
+        <include>lib-jvm.sh</include>
         <include>lib-run.sh</include>
       </includes>
       <fileMode>0644</fileMode>

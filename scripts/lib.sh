@@ -62,21 +62,16 @@ require_java() {
         "install it (apt-get install default-jre-headless) or set JAVA_HOME"
 }
 
-# Prints the jar of a module, if it is built.
+# Prints the jar of a module, if it is built: the newest, as a build leaves those of other versions.
 jar_of() {
-    local target=$1 name=$2 jar
+    local target=$1 name=$2 jar newest=
     for jar in "$target/$name"-*.jar; do
         case $jar in
             *-sources.jar | *-javadoc.jar | *-tests.jar) ;;
-            *)
-                if [[ -f $jar && -d $target/lib ]]; then
-                    printf '%s\n' "$jar"
-                    return 0
-                fi
-                ;;
+            *) [[ ! -f $jar || $newest -nt $jar ]] || newest=$jar ;;
         esac
     done
-    return 1
+    [[ -n $newest && -d $target/lib ]] && printf '%s\n' "$newest"
 }
 
 if [[ -f $scripts/lib-build.sh ]]; then

@@ -21,7 +21,13 @@ import java.util.spi.ToolProvider;
 /** The scripts and the classes under test, laid out as in the archive. */
 record Installation(Path root, String endpoints) {
     private static final List<String> SCRIPTS =
-            List.of("raft-lock", "class-data", "lib.sh", "lib-run.sh", "lib-class-data.sh");
+            List.of(
+                    "raft-lock",
+                    "class-data",
+                    "lib.sh",
+                    "lib-jvm.sh",
+                    "lib-run.sh",
+                    "lib-class-data.sh");
 
     static Installation in(Path root, String endpoints) throws IOException {
         Path bin = Files.createDirectories(root.resolve("bin"));
