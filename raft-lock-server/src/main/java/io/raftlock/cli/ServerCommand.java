@@ -5,6 +5,7 @@ import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.config.LogLevel;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,15 +23,20 @@ import picocli.CommandLine.Spec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Runs a node until the process is stopped. */
 @Command(
         name = "server",
         description = "Runs a node until it receives SIGTERM.",
         mixinStandardHelpOptions = true,
-        footer = "  raft-lock server --config /etc/raft-lock/node.yaml")
+        footer = {
+            "  raft-lock server --config /etc/raft-lock/node.yaml",
+            "  raft-lock server --config /etc/raft-lock/node.yaml --check"
+        })
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
 
@@ -49,11 +56,21 @@ final class ServerCommand implements Callable<Integer> {
                     "The node's configuration. Default: the variables RAFT_LOCK_NODE_ID and so on.")
     private @Nullable Path config;
 
+    @Option(
+            names = "--check",
+            description =
+                    "Validate the configuration on this machine and exit, without starting the node. The node may be running.")
+    private boolean isCheck;
+
     @Override
     public Integer call() {
-        NodeConfig checked = configure();
-        checked.server().warnings().forEach(LOG::warn);
         try {
+            if (isCheck) {
+                return check();
+            }
+            ignoreHangup();
+            NodeConfig checked = configure();
+            checked.server().warnings().forEach(LOG::warn);
             start(checked).awaitStop();
             return exitCode;
         } catch (NodeStartException cannotStart) {
@@ -67,8 +84,49 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
+    private int check() throws NodeStartException {
+        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        Consumer<String> report = text -> line.getErr().println("raft-lock: " + text);
+        ConfigLoader loader = ConfigLoader.of(config);
+        loader.misspelt(System.getenv().keySet()).forEach(report);
+        if (!loader.misreadValues().isEmpty()) {
+            loader.misreadValues().forEach(report);
+            return ExitCode.CANNOT_START;
+        }
+        NodeConfig checked = loader.node();
+        Optional<LogLevel> unused = loader.logLevel();
+        try {
+            Preflight.checkForRestart(checked);
+        } catch (ConfigException wrong) {
+            throw loader.withSource(wrong);
+        }
+        checked.server().warnings().forEach(report);
+        line.getOut().printf("the configuration of node %s is valid%n", checked.server().nodeId());
+        return ExitCode.OK;
+    }
+
+    /**
+     * Rotation hooks send SIGHUP to make a daemon reload its files, which a node does by itself.
+     * This uses reflection because the compiler's warning about {@code sun.misc} cannot be
+     * suppressed.
+     */
+    private static void ignoreHangup() {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            signal.getMethod("handle", signal, handler)
+                    .invoke(
+                            null,
+                            signal.getConstructor(String.class).newInstance("HUP"),
+                            handler.getField("SIG_IGN").get(null));
+        } catch (ReflectiveOperationException unsupported) {
+            LOG.debug("this JVM cannot change how SIGHUP is handled", unsupported);
+        }
+    }
+
     private NodeConfig configure() {
         ConfigLoader loader = ConfigLoader.of(config);
+        loader.misreadValues().forEach(LOG::warn);
         loader.misspelt(System.getenv().keySet()).forEach(LOG::warn);
         NodeConfig checked = loader.node();
         try {

@@ -125,6 +125,13 @@ public final class ConfigLoader {
         return variables.keys();
     }
 
+    /**
+     * Returns a line for each unquoted value in the file that loses its beginning to YAML's syntax.
+     */
+    public List<String> misreadValues() {
+        return yaml == null ? List.of() : yaml.misreadValues();
+    }
+
     /** Returns a line for each of these variables that looks like a misspelt key. */
     public List<String> misspelt(Set<String> names) {
         return variables.warnings(names);

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -69,6 +70,26 @@ final class ConfigYaml {
         } catch (ConfigException wrong) {
             throw locate(wrong);
         }
+    }
+
+    /**
+     * Returns a line for each value that is not read as it is written. It omits the value, which
+     * may be a secret.
+     */
+    List<String> misreadValues() {
+        return locations.indicators().entrySet().stream()
+                .map(found -> misread(found.getKey(), found.getValue()))
+                .toList();
+    }
+
+    private String misread(String key, char indicator) {
+        String lost =
+                indicator == '*'
+                        ? "its leading *"
+                        : "its first word, which starts with " + indicator;
+        return ("%s:%d: %s: YAML reads this unquoted value without %s: put the value in quotes,"
+                        + " or remove that part to keep the value that is in use")
+                .formatted(file, locations.lineOf(key), key, lost);
     }
 
     /** Returns the error with this file, and the line of its key. */

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -16,6 +18,10 @@ import java.util.regex.Pattern;
 final class KeyLocations {
     private static final Pattern NULL = Pattern.compile("~|null|Null|NULL");
 
+    /** Starts an alias, an anchor or a tag, other than a standard tag such as {@code !!str}. */
+    private static final Pattern INDICATOR = Pattern.compile("[*&]|!(?!!(str|int|bool)\\s)");
+
+    private final Map<String, Character> indicators = new LinkedHashMap<>();
     private final Map<String, Integer> lines = new HashMap<>();
     private final List<String> nulls = new ArrayList<>();
 
@@ -29,8 +35,13 @@ final class KeyLocations {
                 String key = keyOf(parser.getParsingContext().pathAsPointer().toString());
                 JsonLocation start = parser.currentTokenLocation();
                 locations.lines.putIfAbsent(key, start.getLineNr());
-                if (token == JsonToken.VALUE_NULL && isWritten(yaml, start)) {
+                int at = yaml.offsetByCodePoints(0, (int) start.getCharOffset());
+                // An empty value is a null too, but is not written out.
+                if (token == JsonToken.VALUE_NULL && startsWith(NULL, yaml, at)) {
                     locations.nulls.add(key);
+                }
+                if (token.isScalarValue() && startsWith(INDICATOR, yaml, at)) {
+                    locations.indicators.put(key, yaml.charAt(at));
                 }
             }
         } catch (IOException syntaxError) {
@@ -39,10 +50,16 @@ final class KeyLocations {
         return locations;
     }
 
-    /** Whether the null is written out, and not just an empty value. */
-    private static boolean isWritten(String yaml, JsonLocation start) {
-        int at = yaml.offsetByCodePoints(0, (int) start.getCharOffset());
-        return NULL.matcher(yaml).region(at, yaml.length()).lookingAt();
+    private static boolean startsWith(Pattern pattern, String yaml, int at) {
+        return pattern.matcher(yaml).region(at, yaml.length()).lookingAt();
+    }
+
+    /**
+     * Returns the keys whose value starts with a character that YAML takes for syntax, with that
+     * character.
+     */
+    Map<String, Character> indicators() {
+        return Collections.unmodifiableMap(indicators);
     }
 
     /** Returns the keys whose value is a null that is written out. */

@@ -1,0 +1,72 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlock.server.config.AdminSecret;
+import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.raft.storage.DataDirectory;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+class ServerCheckTest {
+    private final CapturedProgram program = new CapturedProgram();
+
+    @TempDir private Path folder;
+
+    private int check(String line) throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("node.yaml"),
+                        """
+                %s
+                node-id: n1
+                data-dir: data
+                members: [{id: n1, raft: '%s', client: '%s'}]
+                """
+                                .formatted(
+                                        line,
+                                        TestPorts.unusedAddress(),
+                                        TestPorts.unusedAddress()));
+        return program.run("server", "--check", "--config", file.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'*abcdefgh'", "abcd*efgh", "!!str 12345678"})
+    void aValidConfigurationPassesAndNothingIsCreated(String secret) throws IOException {
+        assertThat(check("admin-secret: " + secret)).as(program.err()).isZero();
+        assertThat(folder.toFile().list()).containsExactly("node.yaml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*abcdefgh", "&first abcdefgh", "!first abcdefgh"})
+    void aValueThatYamlShortensFailsButKeepsItsMeaning(String secret) throws IOException {
+        assertThat(check("admin-secret: " + secret)).isEqualTo(2);
+        assertThat(program.err())
+                .contains("node.yaml:1: admin-secret", "quotes")
+                .doesNotContain("abcdefgh");
+        assertThat(
+                        ConfigLoader.loadAdminSecret(folder.resolve("node.yaml"))
+                                .map(AdminSecret::value))
+                .hasValue("abcdefgh");
+    }
+
+    @Test
+    void aWrongLogLevelFails() throws IOException {
+        assertThat(check("log-level: loud")).isEqualTo(2);
+        assertThat(program.err()).contains("log-level");
+    }
+
+    @Test
+    void theDataOfAnotherNodeFails() throws Exception {
+        DataDirectory.open(folder.resolve("data"), "raft-lock", "n2").close();
+        assertThat(check("")).isEqualTo(2);
+        assertThat(program.err()).contains("belongs to node \"n2\"");
+    }
+}
