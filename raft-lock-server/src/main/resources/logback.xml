@@ -5,6 +5,7 @@
   <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="io.raftlock.server.raft.engine.ElectionFilter"/>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>

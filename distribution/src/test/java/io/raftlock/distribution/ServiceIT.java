@@ -47,7 +47,8 @@ class ServiceIT {
         assumeTrue(
                 trial.exitCode() == 0,
                 "needs root, overlays, and a Java for all users: " + trial.output());
-        Programs.Result result = archive.attempt(NAMESPACES, MACHINE + "set -x\n" + script);
+        Programs.Result result =
+                archive.attempt(NAMESPACES, MACHINE + "set -x; umask 027\n" + script);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output();
     }
@@ -80,6 +81,16 @@ class ServiceIT {
                 stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml /var/lib/raft-lock
                 find /usr/share/raft-lock ! -user root -o -perm /022 -o ! -perm -004 | diff /dev/null -
                 raft-lock run report --wait 60s -- true
+                unit_command=ExecReload run_unit
+                as_service='setpriv --reuid raft-lock --regid raft-lock --clear-groups'
+                raft-lock backup /var/lib/raft-lock/backup
+                $as_service test -r /var/lib/raft-lock/backup
+                for _ in create renew; do
+                    raft-lock certs --out /etc/raft-lock/tls n1=lock1.example.org
+                    $as_service cat /etc/raft-lock/tls/{ca.pem,n1.pem,n1.key} >/dev/null
+                    $as_service test ! -r /etc/raft-lock/tls/ca.key
+                done
+                rm -r /etc/raft-lock/tls
                 bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
                 dpkg --no-triggers --purge raft-lock
                 find /etc /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -

@@ -3,7 +3,6 @@ package io.raftlock.cli;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.backup.Backup;
 import io.raftlock.server.backup.BackupException;
-import io.raftlock.server.raft.storage.DurableFile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** Saves the state of a running cluster in a file. */
@@ -39,7 +35,7 @@ import java.util.concurrent.Callable;
             "  raft-lock backup - | gzip >locks.backup.gz"
         })
 final class BackupCommand implements Callable<Integer> {
-    private static final String PART = ".part";
+    private static final String PART = ".backup.part";
 
     @Mixin private Output output = new Output();
 
@@ -70,26 +66,22 @@ final class BackupCommand implements Callable<Integer> {
 
     private int toFile(Path named) throws IOException, InterruptedException {
         requireReplaceable(named);
-        Path target = named.toAbsolutePath();
-        Path part = target.resolveSibling(target.getFileName() + PART);
-        Files.deleteIfExists(part);
-        // Whoever reads the file could speak for the sessions in it.
-        try (FileChannel out =
-                FileChannel.open(
-                        part,
-                        Set.of(
-                                StandardOpenOption.CREATE_NEW,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")))) {
-            Backup written = download(out);
-            out.force(true);
-            DurableFile.move(part, target);
-            report(written, out.size(), output.out());
+        // A command that is killed during the download leaves nothing behind.
+        try (FileChannel spool =
+                StandardStreams.spoolFile(named.toAbsolutePath().resolveSibling("."))) {
+            Backup written = download(spool);
+            try (OutputFile out =
+                    OutputFile.draft(named, PART, Channels.newInputStream(spool.position(0)))) {
+                out.handOver();
+                requireReplaceable(named);
+                if (force) {
+                    out.replace();
+                } else {
+                    out.create();
+                }
+            }
+            report(written, spool.size(), output.out());
             return ExitCode.OK;
-        } finally {
-            Files.deleteIfExists(part);
         }
     }
 
@@ -117,8 +109,8 @@ final class BackupCommand implements Callable<Integer> {
         StandardStreams.refuseTerminal(1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {
             Backup written = download(spool);
-            Channels.newInputStream(spool.position(0)).transferTo(System.out);
-            if (System.out.checkError()) {
+            Channels.newInputStream(spool.position(0)).transferTo(StandardOutput.stream());
+            if (StandardOutput.stream().checkError()) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
                         "the backup could not be written completely to standard output: check the"

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
+import io.raftlock.server.raft.storage.FileOwner;
 import io.raftlock.server.tls.TrialAuthority;
 import io.raftlock.tls.Identity;
 
@@ -14,11 +15,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +41,9 @@ import java.util.regex.Pattern;
         footer = "  raft-lock certs --out tls n1=host1 n2=host2 n3=host3 --client billing")
 final class CertsCommand implements Callable<Integer> {
     private static final int MAX_DAYS = 3_650;
+
+    /** The user of the systemd unit. */
+    private static final String SERVICE_USER = "raft-lock";
 
     /** Clocks of other machines may be late. */
     private static final Duration EARLIER = Duration.ofHours(1);
@@ -86,7 +92,7 @@ final class CertsCommand implements Callable<Integer> {
                     "found %d days, expected 1 to %d".formatted(days, MAX_DAYS));
         }
         try {
-            Files.createDirectories(out);
+            createDirectory(out.toAbsolutePath());
             written.putArray("files");
             make(out);
             output.printIfJson(written);
@@ -154,8 +160,17 @@ final class CertsCommand implements Callable<Integer> {
     private void write(Path out, String name, Identity identity) throws IOException {
         Path certificate = out.resolve(name + ".pem");
         Path key = out.resolve(name + ".key");
-        replace(key, TrialAuthority.keyPem(identity), "rw-------");
-        replace(certificate, TrialAuthority.certificatePem(identity), "rw-r--r--");
+        try (OutputFile file = draft(key, TrialAuthority.keyPem(identity))) {
+            // No node needs the key of the CA.
+            if (!name.equals("ca")) {
+                handOverKey(file, key, nodes.containsKey(name));
+            }
+            file.replace();
+        }
+        try (OutputFile file = draft(certificate, TrialAuthority.certificatePem(identity))) {
+            file.attributes().setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
+            file.replace();
+        }
         output.prose().printf("%s, %s%n", certificate, key);
         written.withArray("files")
                 .addObject()
@@ -164,14 +179,42 @@ final class CertsCommand implements Callable<Integer> {
                 .put("key", key.toString());
     }
 
-    /** A node may read the file meanwhile. */
-    private static void replace(Path file, String text, String permissions) throws IOException {
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        Files.deleteIfExists(part);
-        Files.createFile(
-                part,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-        Files.writeString(part, text);
-        Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    private static OutputFile draft(Path file, String text) throws IOException {
+        return OutputFile.draft(
+                file, ".part", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** A new key for a node goes to the service's user, if root would keep it otherwise. */
+    private static void handOverKey(OutputFile file, Path key, boolean isOfNode)
+            throws IOException {
+        file.handOver();
+        if (isOfNode
+                && !Files.exists(key)
+                && file.attributes().getOwner().getName().equals("root")) {
+            try {
+                file.attributes()
+                        .setOwner(
+                                key.getFileSystem()
+                                        .getUserPrincipalLookupService()
+                                        .lookupPrincipalByName(SERVICE_USER));
+            } catch (UserPrincipalNotFoundException notInstalled) {
+                // No service on this machine needs the key.
+            }
+        }
+    }
+
+    /** Nodes must reach their files whatever the umask. The keys have permissions of their own. */
+    private static void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectory(Objects.requireNonNull(directory.getParent()));
+            FileOwner owner = FileOwner.of(directory);
+            // A path that ends in ".." exists by now.
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectory(directory);
+                Files.setPosixFilePermissions(
+                        directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+                owner.take(directory);
+            }
+        }
     }
 }

@@ -58,6 +58,7 @@ final class DeleteCommand extends LeaderCommand {
 
     @Option(
             names = "--reason",
+            converter = Arguments.FreeText.class,
             paramLabel = "TEXT",
             description = "Reason to record in the audit log.")
     private String reason = "";

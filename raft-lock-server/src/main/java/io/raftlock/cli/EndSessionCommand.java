@@ -32,6 +32,7 @@ final class EndSessionCommand extends LeaderCommand {
 
     @Option(
             names = "--reason",
+            converter = Arguments.FreeText.class,
             paramLabel = "TEXT",
             description = "Reason to record in the audit log.")
     private String reason = "";

@@ -56,7 +56,7 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     /** Not all nodes speak TLS yet. */
-    private int showWithoutTls() {
+    private int showWithoutTls() throws InterruptedException {
         try {
             return show(cluster.plainClient());
         } catch (ClusterUnavailableException unavailable) {
@@ -72,7 +72,7 @@ final class HolderCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private int show(RaftLockClient.Builder builder) {
+    private int show(RaftLockClient.Builder builder) throws InterruptedException {
         try (RaftLockClient client = builder.requestTimeout(TIMEOUT).build()) {
             cluster.checkEncryption(client);
             show(client, output.out());
@@ -85,21 +85,23 @@ final class HolderCommand implements Callable<Integer> {
         return code;
     }
 
-    private void show(RaftLockClient client, PrintWriter out) {
-        find(client)
-                .filter(lock -> !lock.holders().isEmpty())
-                .ifPresentOrElse(held -> print(held, out), () -> showFree(out));
-    }
-
-    private Optional<LockDetails> find(RaftLockClient client) {
+    private void show(RaftLockClient client, PrintWriter out) throws InterruptedException {
         try {
-            return client.details(name);
+            Optional<LockDetails> held =
+                    client.details(name).filter(lock -> !lock.holders().isEmpty());
+            if (held.isPresent()) {
+                print(held.get(), out);
+            } else {
+                showUnheld(out);
+            }
         } catch (LockRefusedException refused) {
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
             // Nodes of an older version name the oldest holder alone.
-            return client.describe(name).map(HolderCommand::detailsOf);
+            client.describe(name)
+                    .map(HolderCommand::detailsOf)
+                    .ifPresentOrElse(held -> print(held, out), () -> showFree(out));
         }
     }
 
@@ -116,6 +118,25 @@ final class HolderCommand implements Callable<Integer> {
                         Optional.empty(),
                         Optional.empty());
         return new LockDetails(held.name(), 1, List.of(holder), 1, List.of(), held.waiters());
+    }
+
+    /** A latch has no holder, but its name cannot be locked. */
+    private void showUnheld(PrintWriter out) throws InterruptedException {
+        try (LeaderCalls leader = cluster.leader()) {
+            // No admin-secret is needed: the client was allowed to inspect this name without it.
+            LockView view = LockView.askWithStored(leader, "", name);
+            if (view.isLatch()) {
+                out.println(
+                        view.isFree()
+                                ? view.sentence()
+                                : "%s is a closed latch, %d waiting"
+                                        .formatted(
+                                                PrintableText.quoted(name),
+                                                view.lock().waiterCount()));
+            } else {
+                showFree(out);
+            }
+        }
     }
 
     private void showFree(PrintWriter out) {

@@ -11,15 +11,14 @@ final class LockNameConverter implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         try {
-            requireDecoded(text);
-            LockName unused = new LockName(text);
+            LockName unused = new LockName(Arguments.name(text));
             return text;
-        } catch (IllegalArgumentException | CommandException wrong) {
+        } catch (IllegalArgumentException wrong) {
             throw new TypeConversionException(wrong.getMessage());
         }
     }
 
-    /** The JVM replaces bytes that its locale lacks, which would name another lock or file. */
+    /** The JVM replaces bytes that its locale lacks, which would name another file. */
     static void requireDecoded(String argument) {
         if (argument.indexOf('\uFFFD') >= 0) {
             throw new CommandException(

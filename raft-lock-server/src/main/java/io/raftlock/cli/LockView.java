@@ -76,6 +76,11 @@ record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<Stored
         return lock.holderCount() == 0 && lock.waiterCount() == 0;
     }
 
+    boolean isLatch() {
+        return lock.kind() == LockMode.Kind.LATCH
+                || stored.stream().anyMatch(entry -> entry.kind() == StoredSummary.Kind.LATCH);
+    }
+
     /** Returns the state in one line. */
     String sentence() {
         String state = state();

@@ -1,8 +1,11 @@
 package io.raftlock.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlock.protocol.OneLine;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.ConfigException;
+import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.wire.PeerResolver;
 
 import org.jspecify.annotations.Nullable;
@@ -10,11 +13,17 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -67,11 +76,23 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        // Scripts read the output, so neither its digits nor its encoding depend on the locale.
+        Locale.setDefault(Locale.ROOT);
+        System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8));
+        StandardOutput output = StandardOutput.install();
         if (!isCommand("server", args)) {
+            // A node's Logback configuration must not mix log lines into a result.
+            System.setOut(System.err);
             setUpForCommand();
         }
         PeerResolver.forgetSoon();
-        System.exit(commandLine(System.getenv(), args).execute(args));
+        CommandLine program =
+                commandLine(System.getenv(), args)
+                        .setOut(new PrintWriter(StandardOutput.stream(), true, UTF_8))
+                        .setErr(new PrintWriter(System.err, true, UTF_8));
+        int code = program.execute(Arguments.ofProcess(args));
+        program.getOut().flush();
+        System.exit(output.exitCode(code));
     }
 
     /** Spares a short-lived process the start of what only a node needs. */
@@ -89,12 +110,35 @@ public final class Main {
     static CommandLine commandLine(Map<String, String> environment, String... args) {
         CommandLine program = new CommandLine(new Main(), new Factory(environment));
         commandsFor(args).forEach(program::addSubcommand);
-        program.setExecutionExceptionHandler(Main::report)
+        program.registerConverter(String.class, Arguments::name)
+                .registerConverter(Path.class, Arguments::path)
+                .setExecutionStrategy(Main::execute)
+                .setExecutionExceptionHandler(Main::report)
                 .setParameterExceptionHandler(Main::reportUsage)
                 // In "run x -- curl -d @file", the file is for curl to read.
                 .setExpandAtFiles(!isCommand("run", args));
         layOutHelp(program);
         return program;
+    }
+
+    private static int execute(ParseResult parsed) {
+        parsed.asCommandLineList().forEach(Main::warnOfWildcards);
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** A name may contain a star, so this is not an error. */
+    private static void warnOfWildcards(CommandLine command) {
+        for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+            if (argument.paramLabel().equals("PREFIX")
+                    && argument.getValue() instanceof String prefix
+                    && prefix.contains("*")) {
+                command.getErr()
+                        .printf(
+                                "raft-lock: prefixes have no wildcards, so %s matches only names with a literal *: did you mean %s?%n",
+                                PrintableText.quoted(prefix),
+                                PrintableText.quoted(prefix.substring(0, prefix.indexOf('*'))));
+            }
+        }
     }
 
     /** Returns only the command that is named, if that will do: each takes time to set up. */
@@ -124,7 +168,7 @@ public final class Main {
     private static int reportUsage(ParameterException wrong, String[] args) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raft-lock: " + wrong.getMessage());
+        err.println("raft-lock: " + printable(wrong.getMessage()));
         boolean hasSuggested = CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
         if (hasSuggested || command.getSubcommands().isEmpty()) {
             err.printf(

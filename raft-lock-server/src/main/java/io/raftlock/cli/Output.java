@@ -41,6 +41,10 @@ final class Output {
         print(json, List.of());
     }
 
+    void warn(String text) {
+        err().println("raft-lock: " + text);
+    }
+
     /** Returns where explanations go that are needed beside JSON too. */
     PrintWriter prose() {
         return isJson ? err() : out();
@@ -48,7 +52,7 @@ final class Output {
 
     /** Flushes, and tells whether the output takes no more, as after {@code | head}. */
     boolean isClosed() {
-        return out().checkError() || System.out.checkError();
+        return out().checkError() || StandardOutput.stream().checkError();
     }
 
     PrintWriter out() {

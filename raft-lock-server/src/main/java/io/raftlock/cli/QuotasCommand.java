@@ -6,6 +6,7 @@ import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.PrintableText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,9 @@ final class QuotasCommand {
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.leader()) {
             leader.ask(new Request.SetQuota(secret, quota), Response.Done.class);
+            if (which.client != null) {
+                warnIfUnknown(which.client, UserList.read(leader, secret).users(), output);
+            }
             QuotaList now = read(leader, secret).like(quota);
             output.print(now.json(), now.table());
         }
@@ -160,6 +164,16 @@ final class QuotasCommand {
                                     QuotaList.subject(none)));
         }
         return ExitCode.OK;
+    }
+
+    /** Without users, the name is one that clients choose, so it cannot be checked. */
+    private static void warnIfUnknown(String name, List<Response.User> users, Output output) {
+        if (!users.isEmpty() && users.stream().noneMatch(user -> user.name().equals(name))) {
+            output.warn(
+                    ("there is no user %s, so this quota applies only to clients with that name"
+                                    + " and no credentials: check the name with \"raft-lock users list\"")
+                            .formatted(PrintableText.quoted(name)));
+        }
     }
 
     private static QuotaList read(LeaderCalls leader, String secret) throws InterruptedException {

@@ -61,6 +61,7 @@ final class ReleaseCommand extends LeaderCommand {
 
     @Option(
             names = "--reason",
+            converter = Arguments.FreeText.class,
             paramLabel = "TEXT",
             description = "Reason to send to the holders and record in the audit log.")
     private String reason = "";

@@ -72,6 +72,7 @@ final class RunCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
+            converter = Arguments.InLocale.class,
             description = "The command and its arguments. They are not interpreted by a shell.")
     private List<String> command = List.of();
 
@@ -121,6 +122,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(
             names = "--metadata",
+            converter = Arguments.FreeText.class,
             paramLabel = "TEXT",
             description =
                     "Text shown to anyone who inspects the lock. Default: the name of the"

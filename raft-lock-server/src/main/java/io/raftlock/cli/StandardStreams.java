@@ -1,12 +1,15 @@
 package io.raftlock.cli;
 
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.raft.storage.Disks;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Binary data on the standard input and output. */
 final class StandardStreams {
@@ -32,20 +35,30 @@ final class StandardStreams {
         }
     }
 
-    /** Opens a private temporary file, of which nothing is left when the process is killed. */
+    /** Opens a spool file in the first of the usual directories that allows it. */
     static FileChannel spoolFile() {
-        try {
-            return FileChannel.open(
-                    Files.createTempFile("raft-lock-", ".backup"),
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.DELETE_ON_CLOSE);
-        } catch (IOException failure) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    ("cannot write a temporary file (%s): specify a writable directory with"
-                                    + " RAFT_LOCK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY")
-                            .formatted(failure));
+        List<String> failures = new ArrayList<>();
+        for (String directory :
+                List.of(System.getProperty("java.io.tmpdir"), "/var/tmp", ".", "/dev/shm")) {
+            try {
+                return spoolFile(Path.of(directory));
+            } catch (IOException failure) {
+                failures.add(failure.toString());
+            }
         }
+        throw new CommandException(
+                ExitCode.CANNOT_START,
+                ("cannot write a temporary file (%s): specify a writable directory with"
+                                + " RAFT_LOCK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY")
+                        .formatted(failures.get(0)));
+    }
+
+    /** Opens a private temporary file, of which nothing is left when the process is killed. */
+    static FileChannel spoolFile(Path directory) throws IOException {
+        return FileChannel.open(
+                Files.createTempFile(directory, Disks.SCRATCH_PREFIX, null),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
     }
 }

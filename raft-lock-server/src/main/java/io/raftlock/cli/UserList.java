@@ -3,16 +3,30 @@ package io.raftlock.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.json.ClusterJson;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.User;
 import io.raftlock.protocol.Right;
 import io.raftlock.server.config.PrintableText;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Renders the users and their rights, for people and for programs. */
 record UserList(List<User> users) {
+
+    static UserList read(LeaderCalls leader, String secret) throws InterruptedException {
+        List<User> all = new ArrayList<>();
+        List<User> next;
+        do {
+            String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+            next = leader.ask(new Request.ListUsers(secret, after), Response.Users.class).users();
+            all.addAll(next);
+        } while (!next.isEmpty());
+        return new UserList(all);
+    }
 
     List<String> table() {
         if (users.isEmpty()) {

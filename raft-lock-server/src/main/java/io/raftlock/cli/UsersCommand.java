@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -98,17 +97,9 @@ final class UsersCommand {
         private List<Response.User> list() throws InterruptedException {
             Cluster nodes = Objects.requireNonNull(cluster);
             String secret = nodes.adminSecret();
-            List<Response.User> all = new ArrayList<>();
             try (LeaderCalls calls = nodes.leader()) {
-                List<Response.User> next;
-                do {
-                    String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
-                    Request request = new Request.ListUsers(secret, after);
-                    next = calls.ask(request, Response.Users.class).users();
-                    all.addAll(next);
-                } while (!next.isEmpty());
+                return UserList.read(calls, secret).users();
             }
-            return all;
         }
     }
 
@@ -170,6 +161,12 @@ final class UsersCommand {
         } else {
             leader.output.err().println(done + "; save the secret, because it is not shown again:");
             leader.output.print(json.put("secret", secret), secret);
+            if (leader.output.isClosed()) {
+                throw new CommandException(
+                        ExitCode.OUTPUT_CLOSED,
+                        "the new secret is in effect, but could not be written: get another one with \"raft-lock users renew %s\""
+                                .formatted(name));
+            }
         }
         return ExitCode.OK;
     }

@@ -76,7 +76,7 @@ class BackupCommandsTest {
             assertThat(run("recover", "--yes", "--config", config.toString())).isEqualTo(2);
             assertThat(program.err()).contains("is in use by another process");
         }
-        assertThat(folder.resolve("locks.backup.part")).doesNotExist();
+        assertThat(folder).isDirectoryNotContaining("glob:**.part");
 
         assertThat(run("restore", backup.toString(), "--config", config.toString())).isEqualTo(2);
         assertThat(program.err())

@@ -30,6 +30,15 @@ class StoredLockTest {
                             "\"pool\" is a free semaphore whose permits were resized to 5",
                             "\"import/\" is free");
 
+            CapturedProgram holder =
+                    new CapturedProgram().with("RAFT_LOCK_ENDPOINTS", node.address());
+            assertThat(holder.run("holder", "import/closed")).isZero();
+            assertThat(holder.run("holder", "pool")).isZero();
+            assertThat(holder.out().lines())
+                    .containsExactly(
+                            "\"import/closed\" is a closed latch with 2 of 3 counts left",
+                            "\"pool\" is free");
+
             CapturedProgram json =
                     new CapturedProgram().with("RAFT_LOCK_ENDPOINTS", node.address());
             assertThat(json.run("lock", "import/closed", "--json")).isZero();

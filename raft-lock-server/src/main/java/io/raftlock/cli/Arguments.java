@@ -1,0 +1,138 @@
+package io.raftlock.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * Reads the command line independently of the locale, by which the JVM decodes it. Arguments are
+ * decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. The
+ * converters then refuse such bytes in a name, and restore them in a path.
+ */
+final class Arguments {
+    private static final int ESCAPE = 0xDC00;
+    private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
+
+    private Arguments() {}
+
+    /**
+     * Returns the arguments of this process; as the JVM decoded them if their bytes are not
+     * available.
+     */
+    static String[] ofProcess(String[] decoded) {
+        if (Arrays.stream(decoded).allMatch(Arguments::isAscii)) {
+            return decoded;
+        }
+        String[] words;
+        try {
+            words = Files.readString(COMMAND_LINE, ISO_8859_1).split("\0", -1);
+        } catch (IOException notLinux) {
+            return decoded;
+        }
+        int first = words.length - 1 - decoded.length;
+        String[] exact = decoded.clone();
+        for (int at = Math.max(0, -first); at < decoded.length; at++) {
+            byte[] bytes = words[first + at].getBytes(ISO_8859_1);
+            // They differ if the arguments come from an argument file of the JVM, or from another
+            // main class.
+            if (new String(bytes, localeCharset()).equals(decoded[at])) {
+                exact[at] = decode(bytes);
+            }
+        }
+        return exact;
+    }
+
+    /** Converts a name or a prefix, which must mean the same in every locale. */
+    static String name(String argument) {
+        if (!isUtf8(argument)) {
+            throw new TypeConversionException(
+                    "found bytes that are not UTF-8: names are read as UTF-8 whatever LANG and LC_ALL say, so convert it, for example with iconv");
+        }
+        return argument;
+    }
+
+    /** Converts a path to one with exactly the bytes of the argument. */
+    static Path path(String argument) {
+        if (isAscii(argument) || !Files.exists(COMMAND_LINE)) {
+            return Path.of(argument);
+        }
+        Path path = Path.of(argument.startsWith("/") ? "/" : "");
+        for (String part : argument.split("/", -1)) {
+            if (!part.isEmpty()) {
+                // Only a URI can name a file by its bytes.
+                String escaped = HexFormat.of().withPrefix("%").formatHex(encode(part));
+                path = path.resolve(Path.of(URI.create("file:///" + escaped)).getName(0));
+            }
+        }
+        return path;
+    }
+
+    /** Converts text for people, which may also be in the encoding of the locale. */
+    static final class FreeText implements ITypeConverter<String> {
+        @Override
+        public String convert(String argument) {
+            return isUtf8(argument) ? argument : new InLocale().convert(argument);
+        }
+    }
+
+    /** Converts an argument for a child process, which the JVM encodes by the locale again. */
+    static final class InLocale implements ITypeConverter<String> {
+        @Override
+        public String convert(String argument) {
+            return new String(encode(argument), localeCharset());
+        }
+    }
+
+    private static String decode(byte[] bytes) {
+        CharsetDecoder decoder = UTF_8.newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        CharBuffer out = CharBuffer.allocate(bytes.length);
+        while (decoder.decode(in, out, true).isError()) {
+            out.put((char) (ESCAPE | Byte.toUnsignedInt(in.get())));
+        }
+        return out.flip().toString();
+    }
+
+    private static byte[] encode(String argument) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (int codePoint : argument.codePoints().toArray()) {
+            if (isEscape(codePoint)) {
+                bytes.write(codePoint - ESCAPE);
+            } else {
+                bytes.writeBytes(Character.toString(codePoint).getBytes(UTF_8));
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    /** U+FFFD is what is left of an invalid byte that something else has decoded. */
+    private static boolean isUtf8(String argument) {
+        return argument.codePoints().noneMatch(each -> isEscape(each) || each == '\uFFFD');
+    }
+
+    private static boolean isEscape(int codePoint) {
+        return (codePoint & ~0xFF) == ESCAPE;
+    }
+
+    private static boolean isAscii(String argument) {
+        return argument.chars().allMatch(each -> each < 0x80);
+    }
+
+    private static Charset localeCharset() {
+        return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftlock.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlock.server.ExitCode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The standard output of the process. Unlike {@link System#out}, it remembers why a write failed,
+ * so that no command reports success after its result was lost. Used by the main thread.
+ */
+final class StandardOutput extends OutputStream {
+    private static final int FILE_TYPE = 0xF000;
+    private static final int PIPE = 0x1000;
+    private static final int SOCKET = 0xC000;
+
+    private static @Nullable PrintStream installed;
+
+    private final OutputStream out = new FileOutputStream(FileDescriptor.out);
+    private boolean hasWritten;
+    private @Nullable IOException failure;
+
+    private StandardOutput() {}
+
+    static StandardOutput install() {
+        StandardOutput output = new StandardOutput();
+        installed = new PrintStream(output, true, UTF_8);
+        return output;
+    }
+
+    /** Returns where the results of commands go. */
+    static PrintStream stream() {
+        return installed == null ? System.out : installed;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            out.write(bytes, offset, length);
+            hasWritten |= length > 0;
+        } catch (IOException failed) {
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    /** Returns the exit code of the process, given that of its command, and reports lost output. */
+    int exitCode(int ofCommand) {
+        if (failure == null || (ofCommand != ExitCode.OK && ofCommand != ExitCode.OUTPUT_CLOSED)) {
+            return ofCommand;
+        }
+        if (isPipe()) {
+            // A reader such as "grep -q" leaves when it has seen enough.
+            return hasWritten ? ofCommand : ExitCode.OUTPUT_CLOSED;
+        }
+        System.err.printf(
+                "raft-lock: the command has run, but its output could not be written (%s): check where standard output is redirected to%n",
+                failure.getMessage());
+        return ExitCode.OUTPUT_CLOSED;
+    }
+
+    private static boolean isPipe() {
+        try {
+            int type =
+                    (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
+            return type == PIPE || type == SOCKET;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.raftlock.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+class MistakeWarningsTest {
+    @Test
+    void rightsAndQuotasThatMatchNothingAreSetWithAWarning(@TempDir Path folder) throws Exception {
+        try (LocalNodes node = new LocalNodes(folder, List.of(TestPorts.unusedAddress()))) {
+            assertThat(warnings(node, "quotas set locks 5 --client anybody")).isEmpty();
+            assertThat(node.operator().run("users", "add", "billing")).isZero();
+            assertThat(warnings(node, "quotas set locks 5 --client billing")).isEmpty();
+            assertThat(warnings(node, "quotas set locks 5 --client biling"))
+                    .contains("no user \"biling\"");
+            assertThat(warnings(node, "users grant billing acquire stock/")).isEmpty();
+            for (String command :
+                    List.of(
+                            "users grant billing acquire",
+                            "quotas set locks 5 --prefix",
+                            "locks")) {
+                assertThat(warnings(node, command + " stock/*"))
+                        .containsOnlyOnce("no wildcards")
+                        .contains("did you mean \"stock/\"");
+            }
+        }
+    }
+
+    private static String warnings(LocalNodes node, String command) {
+        CapturedProgram program = node.operator();
+        assertThat(program.run(command.split(" ", -1))).as(program.err()).isZero();
+        return program.err();
+    }
+}
