@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** Holds and waits of every kind, which must last through the upgrade. Owned by one thread. */
 final class HeldState implements AutoCloseable {
     private static final Duration LONG = Duration.ofHours(2);
+    private static final AcquireOptions LEASED = AcquireOptions.defaults().maxHold(LONG);
     private static final String CACHED = "held/cached";
     private static final String LATCH = "held/latch";
 
@@ -34,22 +35,21 @@ final class HeldState implements AutoCloseable {
     HeldState(RaftLockClient.Builder clients) {
         holder = clients.build();
         waiter = clients.build();
-        hold();
-        queue();
+        grants.add(holder.lock("held/mutex").acquire(LEASED.metadata("kept")));
+        queue("held/mutex", waiter.lock("held/mutex").acquireAsync());
+        if (!OldRelease.HAS_ONLY_MUTEXES) {
+            holdOtherKinds();
+            queueForOtherKinds();
+        }
         for (String name : waits.keySet()) {
-            Await.until(
-                    "somebody waits for " + name,
-                    Expect.BOUND,
-                    () -> holder.details(name).map(LockDetails::waiterCount).orElse(0) > 0);
+            Await.until("somebody waits for " + name, Expect.BOUND, () -> waiters(name) > 0);
         }
         expected = describe();
     }
 
-    private void hold() {
-        AcquireOptions leased = AcquireOptions.defaults().maxHold(LONG);
-        grants.add(holder.lock("held/mutex").acquire(leased.metadata("kept")));
+    private void holdOtherKinds() {
         grants.add(holder.readWriteLock("held/readers").readLock().acquire());
-        grants.add(waiter.readWriteLock("held/readers").readLock().acquire(leased));
+        grants.add(waiter.readWriteLock("held/readers").readLock().acquire(LEASED));
         grants.add(holder.readWriteLock("held/upgrade").readLock().acquire());
         grants.add(holder.semaphore("held/semaphore", 3).acquire(2));
         // Holds more than the new number, which a waiter still fits into.
@@ -60,8 +60,7 @@ final class HeldState implements AutoCloseable {
         holder.lock(CACHED).acquire(AcquireOptions.defaults().cacheFor(LONG)).release();
     }
 
-    private void queue() {
-        queue("held/mutex", waiter.lock("held/mutex").acquireAsync());
+    private void queueForOtherKinds() {
         queue("held/readers", waiter.readWriteLock("held/readers").writeLock().acquireAsync());
         queue(
                 "held/semaphore",
@@ -84,6 +83,12 @@ final class HeldState implements AutoCloseable {
         waits.put(name, acquire.thenCompose(LockGrant::releaseAsync));
     }
 
+    private int waiters(String name) {
+        return OldRelease.HAS_ONLY_MUTEXES
+                ? holder.describe(name).map(LockInfo::waiters).orElse(0)
+                : holder.details(name).map(LockDetails::waiterCount).orElse(0);
+    }
+
     private List<String> describe() {
         List<String> names = new ArrayList<>(waits.keySet());
         names.addAll(List.of("held/set-1", "held/set-3", CACHED));
@@ -91,6 +96,9 @@ final class HeldState implements AutoCloseable {
     }
 
     private String describe(String name) {
+        if (OldRelease.HAS_ONLY_MUTEXES) {
+            return name + ": " + holder.describe(name);
+        }
         return "%s: token %s, %s"
                 .formatted(
                         name,
@@ -112,15 +120,18 @@ final class HeldState implements AutoCloseable {
         List<String> found = describe();
         Expect.that(found.equals(expected), "the locks are " + expected + ", not " + found);
         Expect.that(
-                holder.describe(CACHED).filter(LockInfo::isCached).isPresent(),
+                OldRelease.HAS_ONLY_MUTEXES
+                        || holder.describe(CACHED).filter(LockInfo::isCached).isPresent(),
                 "a lock is still cached");
     }
 
     /** Releases everything, and checks that each waiter gets its turn. */
     void release() {
         grants.forEach(LockGrant::release);
-        holder.latch(LATCH, 2).countDown();
-        queue(CACHED, waiter.lock(CACHED).acquireAsync());
+        if (!OldRelease.HAS_ONLY_MUTEXES) {
+            holder.latch(LATCH, 2).countDown();
+            queue(CACHED, waiter.lock(CACHED).acquireAsync());
+        }
         waits.forEach((name, wait) -> Expect.completes(wait, "the wait for " + name + " ends"));
     }
 

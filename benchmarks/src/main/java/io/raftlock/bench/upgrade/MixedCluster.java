@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,24 +33,40 @@ final class MixedCluster implements AutoCloseable {
 
     /** Frequent snapshots, so that a new build starts from a snapshot and a log of the old one. */
     private static final List<String> SETTINGS =
-            List.of("admin-secret: upgrade-check", "snapshot:", "  interval: 10s", "  margin: 10");
+            List.of("snapshot:", "  interval: 10s", "  margin: 10");
 
+    private static final String ADMIN_SECRET = "admin-secret: upgrade-check\n";
+    private static final int MAX_ELECTIONS = 20;
     private static final Duration SESSION_TTL = Duration.ofSeconds(20);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final List<NodeSpec> specs = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentHashMap<>();
+    private final Map<String, Distribution> builds = new HashMap<>();
+    private final Distribution current;
     private final Thread atExit = new Thread(this::killAll);
 
     /** Writes the configurations, and starts no node. */
-    MixedCluster(Path folder) throws IOException {
+    MixedCluster(Path folder, Distribution current) throws IOException {
+        this.current = current;
         LoopbackPorts ports = new LoopbackPorts();
         IDS.forEach(id -> specs.add(NodeSpec.on(ports, id, folder.resolve(id))));
         for (NodeSpec spec : specs) {
             Files.createDirectories(spec.folder());
-            Files.writeString(spec.configFile(), NodeYaml.of(spec, specs, SETTINGS));
+            String yaml = NodeYaml.of(spec, specs, SETTINGS);
+            Files.writeString(spec.configFile(), yaml + ADMIN_SECRET);
+            Files.writeString(configWithoutSecret(spec), yaml);
         }
         Runtime.getRuntime().addShutdownHook(atExit);
+    }
+
+    private static Path configWithoutSecret(NodeSpec spec) {
+        return spec.folder().resolve("without-secret.yaml");
+    }
+
+    /** Whether the build knows the admin secret, and the commands for operators. */
+    private boolean hasAdministration(Distribution build) {
+        return !OldRelease.HAS_ONLY_MUTEXES || build.equals(current);
     }
 
     void startAll(Distribution build) {
@@ -67,18 +85,49 @@ final class MixedCluster implements AutoCloseable {
 
     private void start(String id, Distribution build) {
         NodeSpec spec = specs.get(IDS.indexOf(id));
+        Path config = hasAdministration(build) ? spec.configFile() : configWithoutSecret(spec);
         ServerProcess process =
-                new ServerProcess(id, build.server(JVM_FLAGS, spec.configFile()), spec.logFile());
+                new ServerProcess(id, build.server(JVM_FLAGS, config), spec.logFile());
         processes.put(id, process);
+        builds.put(id, build);
         process.start();
     }
 
     private void awaitReady(String id, Distribution build) {
-        command(build, "check", id, "--wait", "100s");
+        command(hasAdministration(build) ? build : current, "check", id, "--wait", "100s");
     }
 
-    void makeLeader(String id, Distribution build) {
-        command(build, "transfer", id);
+    String awaitLeader() {
+        return Await.value("a node leads", Expect.BOUND, () -> status().leader()).nodeId();
+    }
+
+    /** Transfers leadership. A leader that cannot is killed and restarted, to force an election. */
+    void makeLeader(String id, Distribution commands) {
+        for (int i = 0; i < MAX_ELECTIONS; i++) {
+            String leader = awaitLeader();
+            Distribution build = Objects.requireNonNull(builds.get(leader));
+            if (hasAdministration(build)) {
+                transfer(id, commands);
+                return;
+            }
+            if (leader.equals(id)) {
+                return;
+            }
+            process(leader).kill();
+            start(leader, build);
+            awaitReady(leader, build);
+        }
+        throw new LoadFailure(
+                "expected that %s leads after %d elections".formatted(id, MAX_ELECTIONS));
+    }
+
+    private void transfer(String id, Distribution build) {
+        if (builds.values().stream().allMatch(this::hasAdministration)) {
+            command(build, "transfer", id);
+        } else {
+            // The command cannot confirm the result while a member is too old for it.
+            Programs.run(Expect.BOUND, commandLine(build, "transfer", id), "", Map.of());
+        }
         Await.until(
                 id + " leads",
                 Expect.BOUND,
@@ -87,21 +136,28 @@ final class MixedCluster implements AutoCloseable {
 
     /** Runs a {@code raft-lock} command of that build with the first node's configuration. */
     String command(Distribution build, String... arguments) {
+        return Programs.check(Expect.BOUND, commandLine(build, arguments), "");
+    }
+
+    private List<String> commandLine(Distribution build, String... arguments) {
         List<String> line = new ArrayList<>(List.of(Programs.ofJdk("java")));
         line.addAll(JVM_FLAGS);
         line.addAll(List.of("-jar", build.jar().toString()));
         line.addAll(List.of(arguments));
         line.addAll(List.of("--config", specs.get(0).configFile().toString()));
-        return Programs.check(Expect.BOUND, line, "");
+        return line;
     }
 
     /** Returns a builder of clients, without credentials. */
     RaftLockClient.Builder client() {
-        return RaftLockClient.builder()
-                .endpoints(endpoints().toArray(String[]::new))
-                .sessionTtl(SESSION_TTL)
-                .requestTimeout(REQUEST_TIMEOUT)
-                .longWaitThreshold(Duration.ofHours(1));
+        RaftLockClient.Builder builder =
+                RaftLockClient.builder()
+                        .endpoints(endpoints().toArray(String[]::new))
+                        .sessionTtl(SESSION_TTL)
+                        .requestTimeout(REQUEST_TIMEOUT);
+        return OldRelease.HAS_ONLY_MUTEXES
+                ? builder
+                : builder.longWaitThreshold(Duration.ofHours(1));
     }
 
     /**

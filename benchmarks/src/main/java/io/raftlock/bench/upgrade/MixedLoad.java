@@ -47,17 +47,22 @@ final class MixedLoad implements AutoCloseable {
 
     MixedLoad(RaftLockClient.Builder builder) {
         clients = List.of(builder.build(), builder.build());
-        List<Consumer<RaftLockClient>> kinds =
-                List.of(
-                        client -> exclusively(client.lock("load/mutex"), PLAIN, () -> {}),
-                        client -> exclusively(client.lockSet("load/a", "load/b"), PLAIN, () -> {}),
-                        this::lockInOrder,
-                        this::useCachedLock,
-                        this::readOrWrite,
-                        MixedLoad::useSemaphore,
-                        MixedLoad::letLeaseExpire,
-                        MixedLoad::detachAndTakeUp,
-                        this::useLatch);
+        List<Consumer<RaftLockClient>> kinds = new ArrayList<>();
+        kinds.add(client -> exclusively(client.lock("load/mutex"), PLAIN, () -> {}));
+        kinds.add(MixedLoad::letLeaseExpire);
+        if (!OldRelease.HAS_ONLY_MUTEXES) {
+            kinds.addAll(
+                    List.of(
+                            client ->
+                                    exclusively(
+                                            client.lockSet("load/a", "load/b"), PLAIN, () -> {}),
+                            this::lockInOrder,
+                            this::useCachedLock,
+                            this::readOrWrite,
+                            MixedLoad::useSemaphore,
+                            MixedLoad::detachAndTakeUp,
+                            this::useLatch));
+        }
         for (RaftLockClient client : clients) {
             kinds.forEach(kind -> threads.add(Threads.start(() -> repeat(kind, client))));
         }
@@ -81,12 +86,14 @@ final class MixedLoad implements AutoCloseable {
     private void exclusively(DistributedLock lock, AcquireOptions options, Runnable inside) {
         Optional<LockGrant> grant = lock.tryAcquire(PATIENCE, options);
         if (grant.isPresent()) {
-            for (String name : lock.names()) {
+            List<String> names =
+                    OldRelease.HAS_ONLY_MUTEXES ? List.of(lock.name()) : List.copyOf(lock.names());
+            for (String name : names) {
                 Expect.that(holders(name).incrementAndGet() == 1, name + " has one holder");
             }
             LockSupport.parkNanos(HOLD_NANOS);
             inside.run();
-            lock.names().forEach(name -> holders(name).decrementAndGet());
+            names.forEach(name -> holders(name).decrementAndGet());
             grant.get().release();
         }
     }

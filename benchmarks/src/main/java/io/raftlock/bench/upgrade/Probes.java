@@ -7,6 +7,8 @@ import io.raftlock.client.DistributedReadWriteLock;
 import io.raftlock.client.DistributedSemaphore;
 import io.raftlock.client.LockDetails;
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 
@@ -50,6 +52,9 @@ final class Probes implements AutoCloseable {
     /** Runs all probes, and returns the decisions. Closing ends what they hold and wait for. */
     List<String> run() {
         triesMeetExpiredHolds();
+        if (OldRelease.HAS_ONLY_MUTEXES) {
+            return List.of("try after an expired hold is granted");
+        }
         readersAreGrantedAndExpireTogether();
         return List.of(
                 "oversized waiter " + oversizedWaiter(),
@@ -134,8 +139,8 @@ final class Probes implements AutoCloseable {
     private void triesMeetExpiredHolds() {
         for (int i = 0; i < EXPIRIES; i++) {
             String name = prefix + "expired-" + i;
-            if (i % 2 == 0) {
-                kept.add(first.lock(name).acquire(PLAIN.maxHold(SHORT)));
+            if (i % 2 == 0 || OldRelease.HAS_ONLY_MUTEXES) {
+                holdBriefly(name);
             } else {
                 first.lock(name).acquire(PLAIN.minHold(SHORT)).release();
             }
@@ -148,6 +153,17 @@ final class Probes implements AutoCloseable {
             kept.add(next.get());
         }
         compareDigests();
+    }
+
+    private void holdBriefly(String name) {
+        try {
+            kept.add(first.lock(name).acquire(PLAIN.maxHold(SHORT)));
+        } catch (LockLostException lost) {
+            // On a busy machine, the lease can end before the grant arrives.
+            if (lost.reason() != LossReason.MAX_HOLD_REACHED) {
+                throw lost;
+            }
+        }
     }
 
     private void readersAreGrantedAndExpireTogether() {

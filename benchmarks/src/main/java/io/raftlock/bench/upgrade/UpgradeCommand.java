@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** The {@code upgrade-from} command. */
@@ -28,7 +29,8 @@ import java.util.concurrent.Callable;
             "Fills a cluster of that commit with all kinds of state, and upgrades it to this build"
                     + " node by node, under load from the client of that commit. After each node,"
                     + " every member leads once, and the digests must agree. Then it restores a"
-                    + " backup from before the upgrade and one from after it.",
+                    + " backup from before the upgrade and one from after it. It leaves out"
+                    + " what that commit does not have.",
             "Exits with 1 at the first check that fails. Takes about five minutes."
         })
 public final class UpgradeCommand implements Callable<Integer> {
@@ -75,29 +77,40 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     private void check(Distribution old, Distribution current)
             throws IOException, InterruptedException {
-        DurableState durable;
+        Optional<DurableState> durable;
         FencingToken lastToken;
-        try (MixedCluster cluster = new MixedCluster(folder.resolve("upgraded"))) {
+        try (MixedCluster cluster = new MixedCluster(folder.resolve("upgraded"), current)) {
             cluster.startAll(old);
-            durable = DurableState.create(cluster, old);
-            RaftLockClient.Builder clients = cluster.client().credentials(durable.user());
+            durable =
+                    OldRelease.HAS_ONLY_MUTEXES
+                            ? Optional.empty()
+                            : Optional.of(DurableState.create(cluster, old));
+            RaftLockClient.Builder clients = clients(cluster, durable);
             try (HeldState held = new HeldState(clients);
                     MixedLoad load = new MixedLoad(clients)) {
                 new Upgrade(cluster, clients, held, load, folder).run(old, current);
             }
-            durable.verify(cluster);
+            durable.ifPresent(state -> state.verify(cluster));
             lastToken = nextToken(clients);
         }
-        for (String backup : List.of("before", "after")) {
-            try (MixedCluster cluster = new MixedCluster(folder.resolve("restored-" + backup))) {
+        for (String backup :
+                OldRelease.HAS_ONLY_MUTEXES ? List.of("after") : List.of("before", "after")) {
+            try (MixedCluster cluster =
+                    new MixedCluster(folder.resolve("restored-" + backup), current)) {
                 cluster.command(current, "restore", backupFile(folder, backup));
                 cluster.startAll(current);
-                durable.verify(cluster);
-                FencingToken token = nextToken(cluster.client().credentials(durable.user()));
+                durable.ifPresent(state -> state.verify(cluster));
+                FencingToken token = nextToken(clients(cluster, durable));
                 Expect.that(token.compareTo(lastToken) > 0, "tokens rise after a restore");
                 print("restored the backup from " + backup, cluster.awaitEqualDigests());
             }
         }
+    }
+
+    private static RaftLockClient.Builder clients(
+            MixedCluster cluster, Optional<DurableState> durable) {
+        return durable.map(state -> cluster.client().credentials(state.user()))
+                .orElseGet(cluster::client);
     }
 
     /** Takes a lock that was held at the time of both backups. */
@@ -130,8 +143,12 @@ public final class UpgradeCommand implements Callable<Integer> {
             Path folder) {
 
         void run(Distribution old, Distribution current) throws InterruptedException {
-            lead(0, "n1", old);
-            cluster.command(old, "backup", backupFile(folder, "before"));
+            if (OldRelease.HAS_ONLY_MUTEXES) {
+                lead(0, cluster.awaitLeader(), current);
+            } else {
+                lead(0, "n1", old);
+                cluster.command(old, "backup", backupFile(folder, "before"));
+            }
             int upgraded = 0;
             for (String id : MixedCluster.IDS) {
                 cluster.restart(id, current);
