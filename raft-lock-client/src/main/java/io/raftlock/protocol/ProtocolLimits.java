@@ -6,7 +6,7 @@ public final class ProtocolLimits {
     public static final int VERSION = 1;
 
     /** The highest version that clients and nodes speak. */
-    public static final int NEWEST_VERSION = 3;
+    public static final int NEWEST_VERSION = 4;
 
     /**
      * The only lock group. Requests name one so that locks can be spread over several groups later.

@@ -488,6 +488,9 @@ public sealed interface Request {
     /** Asks any node for the id of its cluster and the members that it reaches. Since version 3. */
     record DescribeCluster() implements Request {}
 
+    /** Asks any node for its version and start time. Since version 4. Internal, not public API. */
+    record DescribeNode() implements Request {}
+
     /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
@@ -605,7 +608,8 @@ public sealed interface Request {
         FORCE_RELEASE_OF_SESSION(42, 3, ForceReleaseOfSession.class),
         DESCRIBE_CLUSTER(43, 3, DescribeCluster.class),
         LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class),
-        TRANSACT(45, 3, Transact.class);
+        TRANSACT(45, 3, Transact.class),
+        DESCRIBE_NODE(46, 4, DescribeNode.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

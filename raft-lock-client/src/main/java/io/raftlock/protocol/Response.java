@@ -327,6 +327,14 @@ public sealed interface Response {
     /** The transaction has taken effect. Since version 3. */
     record Transacted(KeyResult result) implements Response {}
 
+    /**
+     * What a node runs, and since when. Since version 4. Internal, not public API.
+     *
+     * @param version of raft-lock, such as 0.3.0
+     * @param startedEpochMillis by the node's wall clock; changes only with a restart
+     */
+    record NodeInfo(String version, long startedEpochMillis) implements Response {}
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -371,7 +379,8 @@ public sealed interface Response {
         STORED(33, Stored.class),
         DELETED(34, Deleted.class),
         CLUSTER_VIEW(35, ClusterView.class),
-        TRANSACTED(36, Transacted.class);
+        TRANSACTED(36, Transacted.class),
+        NODE_INFO(37, NodeInfo.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

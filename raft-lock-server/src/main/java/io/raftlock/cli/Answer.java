@@ -3,8 +3,11 @@ package io.raftlock.cli;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
+import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** What a node answered to a status request, if it did. */
@@ -30,13 +33,15 @@ sealed interface Answer {
      * @param members in its log; empty if the node is too old to tell, or did not tell in time
      * @param membership that it knows, with all addresses; empty as above
      * @param view of its cluster; empty as above
+     * @param info its version and start time; empty as above
      */
     record Up(
             Endpoint endpoint,
             NodeStatus status,
             Optional<Members> members,
             Optional<Membership> membership,
-            Optional<ClusterView> view)
+            Optional<ClusterView> view,
+            Optional<NodeInfo> info)
             implements Answer {
         /** The role of a node that does not take part in the cluster yet. */
         private static final String NOT_STARTED = "UNINITIALIZED";
@@ -47,12 +52,18 @@ sealed interface Answer {
                 NodeStatus status,
                 Optional<Members> members,
                 Optional<Membership> membership) {
-            this(endpoint, status, members, membership, Optional.empty());
+            this(endpoint, status, members, membership, Optional.empty(), Optional.empty());
         }
 
         /** Returns the id of the node's cluster, or an empty string if it is unknown. */
         String clusterId() {
             return view.map(ClusterView::clusterId).orElse("");
+        }
+
+        /** Returns when the node started, to the second. */
+        Optional<Instant> started() {
+            return info.map(node -> Instant.ofEpochMilli(node.startedEpochMillis()))
+                    .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
         }
 
         /** Whether the node leads, by its own word. */

@@ -57,15 +57,24 @@ final class CheckCommand implements Callable<Integer> {
             description = "How long to wait for the check to pass, such as 60s.")
     private Duration wait = Duration.ZERO;
 
+    @Option(
+            names = "--restart",
+            description =
+                    "Check instead that the node restarts within the time of --wait. Restart it"
+                            + " once this command has printed its first line.")
+    private boolean awaitsRestart;
+
     @Override
     public Integer call() throws InterruptedException {
-
         Targets nodes = Objects.requireNonNull(targets);
         List<Endpoint> endpoints = nodes.resolve();
         ProgressLines progress = new ProgressLines(output.err(), BETWEEN_REPORTS);
         long startNanos = System.nanoTime();
         try (StatusProbe probe = new StatusProbe(nodes.calls())) {
             StatusReport before = probe.ask(endpoints);
+            if (awaitsRestart) {
+                return awaitRestart(new RestartWatch(probe.calls(), find(before)));
+            }
             while (true) {
                 Thread.sleep(PAUSE.toMillis());
                 StatusReport now = probe.ask(endpoints);
@@ -86,6 +95,23 @@ final class CheckCommand implements Callable<Integer> {
                 before = now;
             }
         }
+    }
+
+    private int awaitRestart(RestartWatch watch) throws InterruptedException {
+        output.prose().println("waiting for " + name + " to restart");
+        output.prose().flush();
+        long startNanos = System.nanoTime();
+        while (!watch.hasRestarted()) {
+            if (System.nanoTime() - startNanos >= wait.toNanos()) {
+                String problem = name + " has not restarted";
+                output.err().println(problem);
+                output.printIfJson(json(Optional.of(problem)));
+                return ExitCode.NOT_REDUNDANT;
+            }
+            Thread.sleep(PAUSE.toMillis());
+        }
+        output.print(json(Optional.empty()), name + " has restarted");
+        return ExitCode.OK;
     }
 
     private ObjectNode json(Optional<String> obstacle) {

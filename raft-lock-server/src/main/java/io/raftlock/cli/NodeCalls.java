@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -87,6 +88,13 @@ final class NodeCalls implements AutoCloseable {
      */
     CompletableFuture<Response> sendToLeader(HostPort node, Request request, Duration timeout) {
         return send(node, request, timeout, true);
+    }
+
+    /** Returns a connection on which the node has reported its status. The caller closes it. */
+    Optional<Connection> connect(HostPort node, Duration timeout) {
+        return send(node, new Request.Status(), timeout, true)
+                .handle((answer, failure) -> Optional.ofNullable(idle.remove(node)))
+                .join();
     }
 
     private CompletableFuture<Response> send(

@@ -71,5 +71,7 @@ final class StatusJson {
         node.put("sessions", status.sessions());
         node.put("holds", status.holds());
         node.put("waiters", status.waiters());
+        up.info().ifPresent(info -> node.put("version", info.version()));
+        up.started().ifPresent(time -> node.put("started", time.toString()));
     }
 }

@@ -6,6 +6,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
+import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
 
 import java.time.Duration;
@@ -101,7 +102,11 @@ final class StatusProbe implements AutoCloseable {
                 askForMore(endpoint, new Request.DescribeMembership(), Membership.class);
         CompletableFuture<Optional<ClusterView>> view =
                 askForMore(endpoint, new Request.DescribeCluster(), ClusterView.class);
-        return CompletableFuture.allOf(status, members, membership, view)
+        // Afterwards, so that its TLS handshake does not use up the time of the others.
+        CompletableFuture<Optional<NodeInfo>> info =
+                status.thenCompose(
+                        answer -> askForMore(endpoint, new Request.DescribeNode(), NodeInfo.class));
+        return CompletableFuture.allOf(status, members, membership, view, info)
                 .<Answer>thenApply(
                         all ->
                                 status.join() instanceof NodeStatus node
@@ -110,7 +115,8 @@ final class StatusProbe implements AutoCloseable {
                                                 node,
                                                 members.join(),
                                                 membership.join(),
-                                                view.join())
+                                                view.join(),
+                                                info.join())
                                         : new Answer.Down(endpoint, FailureText.of(status.join())))
                 .exceptionally(
                         failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));

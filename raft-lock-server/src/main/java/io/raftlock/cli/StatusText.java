@@ -1,8 +1,10 @@
 package io.raftlock.cli;
 
 import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,9 @@ final class StatusText {
                     "DIGEST",
                     "SESSIONS",
                     "HOLDS",
-                    "WAITERS");
+                    "WAITERS",
+                    "VERSION",
+                    "STARTED");
     private static final List<String> NUMERIC =
             List.of("TERM", "APPLIED", "SESSIONS", "HOLDS", "WAITERS");
 
@@ -67,7 +71,8 @@ final class StatusText {
                     address,
                     part.map(text -> text + ", ").orElse("") + "UNREACHABLE: " + down.why());
         }
-        NodeStatus status = ((Answer.Up) answer).status();
+        Answer.Up up = (Answer.Up) answer;
+        NodeStatus status = up.status();
         return List.of(
                 status.nodeId(),
                 address,
@@ -78,7 +83,9 @@ final class StatusText {
                 status.digest(),
                 Integer.toString(status.sessions()),
                 Integer.toString(status.holds()),
-                Integer.toString(status.waiters()));
+                Integer.toString(status.waiters()),
+                up.info().map(NodeInfo::version).orElse("-"),
+                up.started().map(Instant::toString).orElse("-"));
     }
 
     /** Returns how the node takes part in the cluster, unless it does so in full. */

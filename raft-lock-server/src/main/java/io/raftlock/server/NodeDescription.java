@@ -12,6 +12,7 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.NodeFacts;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private final NodeConfig whole;
     private final ServerConfig config;
     private final ReplicatedLog log;
+    private final Response info =
+            new Response.NodeInfo(ServerMetrics.VERSION, System.currentTimeMillis());
 
     /** Owned by the thread that computes digests. */
     private @Nullable StateSummary last;
@@ -69,6 +72,11 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     @Override
     public Response welcome(int version) {
         return new Response.Welcome(version, config.nodeId());
+    }
+
+    @Override
+    public Response info() {
+        return info;
     }
 
     @Override

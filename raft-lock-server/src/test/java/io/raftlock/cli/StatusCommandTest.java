@@ -72,6 +72,27 @@ class StatusCommandTest {
     }
 
     @Test
+    void statusEndsWithTheVersionAndTheStartTime() throws IOException {
+        try (ScriptedNode node =
+                new ScriptedNode(
+                        request ->
+                                Optional.of(
+                                        switch (request.kind()) {
+                                            case HELLO -> new Response.Welcome(4, "n1");
+                                            case DESCRIBE_NODE ->
+                                                    new Response.NodeInfo("1.2.3", 86_401_500);
+                                            default -> status("n1", "LEADER");
+                                        }))) {
+            assertThat(program.run("status", "--json", "--endpoints", node.address())).isZero();
+            assertThat(program.json().at("/nodes/0/version").asText()).isEqualTo("1.2.3");
+            assertThat(program.json().at("/nodes/0/started").asText())
+                    .isEqualTo("1970-01-02T00:00:01Z");
+            assertThat(program.run("status", "--endpoints", node.address())).isZero();
+            assertThat(program.out()).contains("3  1.2.3    1970-01-02T00:00:01Z\n");
+        }
+    }
+
+    @Test
     void statusOfALeaderIsASuccess() {
         try (ScriptedNode leader = ScriptedNode.withAnswer(status("n1", "LEADER"));
                 ScriptedNode follower = ScriptedNode.withAnswer(status("n2", "FOLLOWER"))) {
@@ -137,8 +158,8 @@ class StatusCommandTest {
                     .isEqualTo(5);
             assertThat(program.out().lines().skip(1).map(line -> line.replaceAll(" +", " ")))
                     .containsExactly(
-                            "n1 " + former.address() + " NON-MEMBER 2 n2 9 d1 1 2 3",
-                            "n2 " + leader.address() + " LEADER 2 n2 9 d1 1 2 3",
+                            "n1 " + former.address() + " NON-MEMBER 2 n2 9 d1 1 2 3 - -",
+                            "n2 " + leader.address() + " LEADER 2 n2 9 d1 1 2 3 - -",
                             "n3 " + n3.client() + " AWAITED, UNREACHABLE: Connection refused",
                             "leader: n2, term 2, 2 of 3 nodes answer, 1 is not a member",
                             "n1 is running, but is not a member: stop it, unless it"

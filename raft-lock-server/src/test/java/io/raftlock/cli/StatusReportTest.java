@@ -33,11 +33,11 @@ class StatusReportTest {
         assertThat(StatusText.render(report))
                 .containsExactly(
                         "NODE  ADDRESS         ROLE      TERM  LEADER  APPLIED  DIGEST  SESSIONS"
-                                + "  HOLDS  WAITERS",
+                                + "  HOLDS  WAITERS  VERSION  STARTED",
                         "n1    127.0.0.1:7401  FOLLOWER    12  n2         8001  00ff           3"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n2    127.0.0.1:7402  LEADER      12  n2        12345  a1b2          40"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n3    10.0.0.3:7403   UNREACHABLE: no answer within 2000 ms",
                         "leader: n2, term 12, 2 of 3 nodes answer");
     }
@@ -162,9 +162,9 @@ class StatusReportTest {
         assertThat(StatusText.render(report).subList(1, 7))
                 .containsExactly(
                         "n1    127.0.0.1:7401  LEADER         3  n1            5  aa             0"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n2    127.0.0.1:7402  NON-MEMBER     0  -             0  00             0"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n3    10.0.0.3:7403   NON-MEMBER, UNREACHABLE: connection refused",
                         "leader: n1, term 3, 2 of 3 nodes answer, 2 are not members",
                         "n2 is not a member: the log has none at 10.0.0.2:7101",
@@ -189,9 +189,9 @@ class StatusReportTest {
         assertThat(StatusText.render(report))
                 .contains(
                         "n2    127.0.0.1:7402  JOINING     3  n1            4  ab             0"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n3    10.0.0.3:7403   WAITING     0  -             0  00             0"
-                                + "      2        1",
+                                + "      2        1  -        -",
                         "n3 is waiting to be added: raft-lock members add n3 --raft"
                                 + " 10.0.0.3:7101 --client 10.0.0.3:7403");
         assertThat(JsonText.indented(StatusJson.render(report, Map.of())))
@@ -285,7 +285,8 @@ class StatusReportTest {
                                 leader.status(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(view)));
+                                Optional.of(view),
+                                Optional.empty()));
         assertThat(StatusText.render(report))
                 .contains("degraded: failure tolerance is 0 instead of 1 (n3 is unreachable)")
                 .last()

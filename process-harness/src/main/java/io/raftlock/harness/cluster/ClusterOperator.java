@@ -34,7 +34,7 @@ public final class ClusterOperator {
 
     private static final Duration CONNECT_BOUND = Duration.ofSeconds(1);
     private static final Request.Hello HELLO =
-            new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
+            new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION);
     private static final long POLL_NANOS = 50_000_000;
     private static final long ASK_AGAIN_NANOS = 500_000_000;
 

@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftlock.protocol.FramePipeline;
@@ -25,6 +27,7 @@ import java.util.function.Function;
  */
 public final class ScriptedNode implements AutoCloseable {
     private final EventLoopGroup eventLoop = new NioEventLoopGroup(1);
+    private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
     private final Channel listener;
 
     /** Starts the node on a free port. */
@@ -37,6 +40,7 @@ public final class ScriptedNode implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
+                                        connections.add(channel);
                                         FramePipeline.addServerHandlers(channel.pipeline());
                                         channel.pipeline().addLast(new Answers(script));
                                     }
@@ -59,6 +63,11 @@ public final class ScriptedNode implements AutoCloseable {
     /** Returns host:port. */
     public String address() {
         return "127.0.0.1:" + ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** Closes the open connections, and goes on accepting new ones. */
+    public void dropConnections() {
+        connections.close().awaitUninterruptibly();
     }
 
     @Override

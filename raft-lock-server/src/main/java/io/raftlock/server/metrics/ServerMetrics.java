@@ -43,7 +43,8 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node. Counted on the apply thread, read by any thread. */
 public final class ServerMetrics implements AutoCloseable {
-    private static final String VERSION =
+    /** The version of raft-lock that this node runs. */
+    public static final String VERSION =
             Objects.requireNonNullElse(
                     ServerMetrics.class.getPackage().getImplementationVersion(), "unknown");
 

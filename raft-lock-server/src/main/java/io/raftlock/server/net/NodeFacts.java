@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.KeyLimits;
 
@@ -30,6 +31,12 @@ public interface NodeFacts {
     /** Returns the limits that this node sets for the keys of the Redis port while it leads. */
     default KeyLimits keyLimits() {
         return KeyLimits.NONE;
+    }
+
+    /** Returns the version and start time of this node, or a refusal if it is only simulated. */
+    default Response info() {
+        return new Response.Refused(
+                ErrorCode.UNSUPPORTED_VERSION, "a simulated node has no version or start time");
     }
 
     /** Returns how the node is open to strangers, or an empty text. */

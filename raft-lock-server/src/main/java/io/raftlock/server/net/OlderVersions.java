@@ -11,6 +11,9 @@ import io.raftlock.protocol.ResponseFrame;
  * or code that they do not know.
  */
 final class OlderVersions {
+    /** Later versions add only responses to their own requests. */
+    private static final int FIRST_UNTRANSLATED = 3;
+
     private OlderVersions() {}
 
     static boolean isFirst(ClientConnection connection) {
@@ -19,7 +22,7 @@ final class OlderVersions {
 
     /** Returns the frame as a client of that version understands it. */
     static ResponseFrame adapt(int version, ResponseFrame frame) {
-        if (version == ProtocolLimits.NEWEST_VERSION) {
+        if (version >= FIRST_UNTRANSLATED) {
             return frame;
         }
         Response second = toSecond(frame.response());

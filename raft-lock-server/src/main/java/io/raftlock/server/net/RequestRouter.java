@@ -163,6 +163,7 @@ public final class RequestRouter {
             case MEMBERS -> facts.members(members -> from.send(callId, members));
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER ->
                     administration.handle(request, response -> from.send(callId, response));
+            case DESCRIBE_NODE -> from.send(callId, facts.info());
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
 
             // The leader serves sessions.

@@ -51,12 +51,12 @@ class FrontEndTest {
 
     @Test
     void aClientOfAnotherVersionIsToldWhichOneIsSpoken() {
-        Response answer = new TestClient(frontEnd).ask(new Request.Hello(4, 5));
+        Response answer = new TestClient(frontEnd).ask(new Request.Hello(5, 6));
         assertThat(answer)
                 .isEqualTo(
                         new Response.Refused(
                                 ErrorCode.UNSUPPORTED_VERSION,
-                                "this node speaks protocol versions 1 to 3, the client 4 to 5"));
+                                "this node speaks protocol versions 1 to 4, the client 5 to 6"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(0, 0)))
                 .isInstanceOf(Response.Refused.class);
     }
@@ -66,7 +66,7 @@ class FrontEndTest {
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 1)))
                 .isEqualTo(new Response.Welcome(1, "n1"));
         assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 9)))
-                .isEqualTo(new Response.Welcome(3, "n1"));
+                .isEqualTo(new Response.Welcome(4, "n1"));
     }
 
     @Test

@@ -1,0 +1,80 @@
+package io.raftlock.cli;
+
+import io.raftlock.connection.Connection;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+import io.raftlock.server.config.HostPort;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells whether a node has restarted: it reports another start time. A node that is too old to
+ * report one has restarted if a connection from before has ended, and it answers on a new one.
+ * Neither needs the node to be seen while it is down. Owned by one thread.
+ */
+final class RestartWatch {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeCalls calls;
+    private final HostPort address;
+
+    /** Empty if the node was down. Its connection is closed with the calls. */
+    private final Optional<Contact> first;
+
+    /** An open connection, and the answer to DescribeNode unless the node is too old for it. */
+    private record Contact(Connection connection, Optional<Response> info) {}
+
+    RestartWatch(NodeCalls calls, Answer node) {
+        this.calls = calls;
+        address = node.endpoint().address();
+        first = contact();
+        if (first.isEmpty() && node instanceof Answer.Up) {
+            throw new CommandException(
+                    ExitCode.NOT_REDUNDANT,
+                    node.label() + " has stopped answering: see its log, and try again");
+        }
+    }
+
+    boolean hasRestarted() {
+        // Read first, since only an answer after the end of the connection is from a new process.
+        boolean hasEnded = first.filter(old -> old.connection().isOpen()).isEmpty();
+        Optional<Contact> now = contact();
+        if (now.isEmpty()) {
+            return false;
+        }
+        now.get().connection().close();
+        Optional<Response> before = first.flatMap(Contact::info);
+        if (before.isPresent() || now.get().info().isPresent()) {
+            return !before.equals(now.get().info());
+        }
+        // Nodes close idle connections, and a rebooted host resets one only when it is used.
+        first.ifPresent(old -> old.connection().ask(new Request.Status()));
+        return hasEnded;
+    }
+
+    private Optional<Contact> contact() {
+        return calls.connect(address, TIMEOUT).flatMap(RestartWatch::describe);
+    }
+
+    private static Optional<Contact> describe(Connection connection) {
+        Request request = new Request.DescribeNode();
+        if (!connection.conversation().understands(request)) {
+            return Optional.of(new Contact(connection, Optional.empty()));
+        }
+        Optional<Response> info =
+                connection
+                        .ask(request)
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .handle((answer, failure) -> Optional.ofNullable(answer))
+                        .join()
+                        .filter(Response.NodeInfo.class::isInstance);
+        if (info.isEmpty()) {
+            connection.close();
+            return Optional.empty();
+        }
+        return Optional.of(new Contact(connection, info));
+    }
+}
