@@ -150,6 +150,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         try {
             authorities.checkServerTrusted(chain, keyType, engine);
+            if (UnderscoreHosts.includes(engine.getPeerHost())) {
+                UnderscoreHosts.verify(engine.getPeerHost(), chain[0]);
+            }
         } catch (CertificateException refused) {
             checkServerTrusted(chain, keyType); // Throws if the host is not the reason.
             throw new CertificateException(

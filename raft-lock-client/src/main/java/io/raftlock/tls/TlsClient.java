@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 
 /** The end of a connection that has connected to the other one. Speaks TLS 1.3 alone. */
 public final class TlsClient {
@@ -53,6 +54,12 @@ public final class TlsClient {
             ByteBufAllocator allocator, String host, int port, Executor threads, Duration limit) {
         SslHandler handler = context.newHandler(allocator, host, port, threads);
         handler.setHandshakeTimeoutMillis(limit.toMillis());
+        if (UnderscoreHosts.includes(host)) {
+            // PeerTrust verifies such a host in place of the JDK.
+            SSLParameters parameters = handler.engine().getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("");
+            handler.engine().setSSLParameters(parameters);
+        }
         return handler;
     }
 }

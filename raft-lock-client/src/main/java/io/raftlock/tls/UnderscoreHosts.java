@@ -1,0 +1,36 @@
+package io.raftlock.tls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.stream.Stream;
+
+/**
+ * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. Only
+ * DNS alternative names count, and a wildcard must be a whole first label before two more.
+ */
+final class UnderscoreHosts {
+    private static final int DNS_NAME = 2;
+
+    private UnderscoreHosts() {}
+
+    /** Whether this class verifies the host. An IPv6 address may have an underscore in its zone. */
+    static boolean includes(@Nullable String host) {
+        return host != null && host.contains("_") && !host.contains(":");
+    }
+
+    static void verify(String host, X509Certificate certificate) throws CertificateException {
+        String exact = host.replaceFirst("\\.$", "");
+        String wildcard = exact.replaceFirst("^[^.]+(?=\\.[^.]+\\.[^.])", "*");
+        if (Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> name.get(0).equals(DNS_NAME))
+                .map(name -> String.valueOf(name.get(1)))
+                .noneMatch(
+                        name -> name.equalsIgnoreCase(exact) || name.equalsIgnoreCase(wildcard))) {
+            throw new CertificateException("no subject alternative name matches " + host);
+        }
+    }
+}
