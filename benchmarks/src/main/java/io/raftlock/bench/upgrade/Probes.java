@@ -30,6 +30,7 @@ final class Probes implements AutoCloseable {
     private static final Duration SHORT = Duration.ofMillis(40);
     private static final int EXPIRIES = 6;
     private static final int READERS = 1_500;
+    private static final int READERS_AT_ONCE = 50;
 
     private final MixedCluster cluster;
     private final String prefix;
@@ -172,6 +173,10 @@ final class Probes implements AutoCloseable {
         List<CompletableFuture<LockGrant>> readers = new ArrayList<>();
         DistributedLock read = second.readWriteLock(name).readLock();
         for (int i = 0; i < READERS; i++) {
+            // Older nodes search the whole queue for deadlocks, so one burst would stall them.
+            if (i % READERS_AT_ONCE == 0) {
+                awaitWaiters(name, i);
+            }
             readers.add(read.acquireAsync(PLAIN.maxHold(Duration.ofSeconds(3))));
         }
         awaitWaiters(name, READERS);
