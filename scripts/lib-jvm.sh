@@ -11,13 +11,14 @@ node_options+='|-Xm[sn].*|-XX:(InitialHeapSize|MinHeapSize|InitialRAM[A-Za-z]*|N
 
 # Adds an option to user_options, or the options of the file that it names.
 add_user_option() {
-    local option=$1 depth=$2 file=
+    local option=$1 depth=$2 file='' prefix=''
     case $option in
     @*) file=${option#@} ;;
     -XX:VMOptionsFile=*) file=${option#*=} ;;
+    -XX:Flags=*) file=${option#*=} prefix=-XX: ;;
     esac
     if [[ -f $file && -r $file ]] && ((depth < 2)); then
-        add_quoted_options "$(<"$file")" $((depth + 1))
+        add_quoted_options "$(<"$file")" $((depth + 1)) "$prefix"
     else
         user_options+=("$option")
     fi
@@ -25,7 +26,7 @@ add_user_option() {
 
 # Adds the options in a text that may have quotes and comments, as the JVM's variables and files do.
 add_quoted_options() {
-    local text=$1 depth=$2 option
+    local text=$1 depth=$2 prefix=${3-} option
     local gap=$'^([[:space:]]+|#[^\n]*)' piece=$'^(([^[:space:]"\']+)|"([^"]*)"|\'([^\']*)\')'
     while [[ -n $text ]]; do
         if [[ $text =~ $gap ]]; then
@@ -39,7 +40,7 @@ add_quoted_options() {
         done
         # The JVM reports an unmatched quote.
         [[ -n $option ]] || return 0
-        add_user_option "$option" "$depth"
+        add_user_option "$prefix$option" "$depth"
     done
 }
 
@@ -110,9 +111,6 @@ add_heap_options() {
     options+=("-Xmx$(((max + (1 << 20) - 1) >> 20))m")
 }
 
-# One thread collects a small heap in a few milliseconds, and leaves the other cores to the node. For
-# a heap of gigabytes choose another collector; a JVM with two collectors set does not start.
-add_collector_option() {
-    is_given '-XX:(\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC|-UseSerialGC|\+AggressiveHeap)' ||
-        options+=(-XX:+UseSerialGC)
+is_collector_given() {
+    is_given '-XX:(\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC|-UseSerialGC|\+AggressiveHeap)'
 }

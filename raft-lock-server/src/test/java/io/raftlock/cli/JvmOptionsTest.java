@@ -22,6 +22,7 @@ class JvmOptionsTest {
     @BeforeAll
     static void install(@TempDir Path folder) throws IOException {
         installed = Installation.in(folder, TestPorts.unusedAddress());
+        Files.writeString(folder.resolve("flags"), "+UseG1GC\n");
         Files.writeString(
                 folder.resolve("options"), "# don't use -XX:+UseZGC\n\"-Xmx200m\"\n-verbose:gc\n");
     }
@@ -39,7 +40,9 @@ class JvmOptionsTest {
                     server  | JAVA_TOOL_OPTIONS   | -Xmx100m -XX:+UseG1GC                 |  100 | G1
                     server  | JDK_JAVA_OPTIONS    | @options                              |  200 | Serial
                     server  | _JAVA_OPTIONS       | -XX:+UseParallelGC                    |  512 | Parallel
-                    status  | JDK_JAVA_OPTIONS    | -XX:+UseG1GC                          |   64 | G1
+                    status  | JDK_JAVA_OPTIONS    | -XX:+UseG1GC -XX:G1HeapRegionSize=32m |  512 | G1
+                    status  | RAFT_LOCK_JAVA_OPTS | -XX:Flags=flags                       |  512 | G1
+                    status  | RAFT_LOCK_JAVA_OPTS | -ea                                   |   64 | Serial
                     status  | JAVA_TOOL_OPTIONS   | -XX:VMOptionsFile=options             |  200 | Serial
                     restore | RAFT_LOCK_JAVA_OPTS | -Xms2g                                | 2048 | Serial
                     restore | RAFT_LOCK_JAVA_OPTS | -Xmx2g -Xlog:gc*                      | 2048 | Serial
