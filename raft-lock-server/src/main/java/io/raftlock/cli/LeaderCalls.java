@@ -68,7 +68,7 @@ final class LeaderCalls implements AutoCloseable {
                 } else if (answer instanceof Response.Unknown unknown) {
                     search.notServed(node, unknown.message());
                 } else if (isRefused(answer, ErrorCode.BUSY)) {
-                    search.notServed(node, "is busy");
+                    search.busy(node, ((Response.Refused) answer).message());
                 } else {
                     leader = node;
                     return answer;

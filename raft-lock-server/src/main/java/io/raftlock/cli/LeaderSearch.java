@@ -22,6 +22,7 @@ final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
     private static final int MAX_SHORT_PAUSES = 100;
+    private static final String BUSY = "is busy";
 
     /** An address is avoided this many times as long as it took to fail. */
     private static final int AVOIDANCE = 3;
@@ -80,6 +81,10 @@ final class LeaderSearch {
         named = null;
     }
 
+    void busy(HostPort node, String why) {
+        notServed(node, BUSY + " (" + why + ")");
+    }
+
     /** The node has not answered a request that was sent at that time. */
     void failed(HostPort node, String why, long sentNanos) {
         obstacles.put(node, why);
@@ -116,6 +121,9 @@ final class LeaderSearch {
             return ("the leader at %s is unreachable, so make that address reachable or, behind"
                             + " a load balancer, turn off session affinity: ")
                     .formatted(named);
+        }
+        if (obstacles.values().stream().anyMatch(why -> why.startsWith(BUSY))) {
+            return "the cluster is busy, so try again later: ";
         }
         return retryNanos.keySet().containsAll(obstacles.keySet())
                 ? "no node answers, so start them or correct the addresses or TLS options: "

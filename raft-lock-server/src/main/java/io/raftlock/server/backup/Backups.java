@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * The backups that operators are reading from this node, part by part. A backup is a file in the
- * data directory until it has not been read for a minute. One thread of its own has all of them;
- * requests come from any thread.
+ * data directory until it has not been read for a minute, or has been read to its end and another
+ * one begins. One thread of its own has all of them; requests come from any thread.
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
@@ -99,6 +99,8 @@ public final class Backups implements AutoCloseable {
 
     private Response begin() {
         closeIdle();
+        // A finished download is kept only in case its last response was lost.
+        open.values().removeIf(SpoolFile::closeIfRead);
         if (open.size() >= MAX_OPEN) {
             return new Response.Refused(
                     ErrorCode.BUSY,

@@ -28,6 +28,7 @@ final class SpoolFile implements AutoCloseable {
     private final FileChannel channel;
     private final long length;
     private long usedNanos = System.nanoTime();
+    private boolean wasReadToEnd;
 
     private SpoolFile(FileChannel channel) throws IOException {
         this.channel = channel;
@@ -77,7 +78,16 @@ final class SpoolFile implements AutoCloseable {
                 throw new IOException("the file ends too early");
             }
         }
+        wasReadToEnd |= offset + part.capacity() == length;
         return part.array();
+    }
+
+    /** Closes the file if its last part has been read; returns whether it has. */
+    boolean closeIfRead() {
+        if (wasReadToEnd) {
+            close();
+        }
+        return wasReadToEnd;
     }
 
     /** Closes the file if it has not been used for that long; returns whether it has. */

@@ -49,9 +49,7 @@ class BackupsTest {
 
     @Test
     void aBackupHasTheStateOfItsBeginningWhateverHappensWhileItIsRead() throws Exception {
-        for (int client = 0; client < 2_000; client++) {
-            open(client);
-        }
+        fillSeveralParts();
         try (Backups backups = backups(0, LONG)) {
             Response.BackupPart first = (Response.BackupPart) ask(backups, 0, 0);
             long sessions = log.read(LockStateMachine::sessionCount);
@@ -69,6 +67,21 @@ class BackupsTest {
         }
     }
 
+    @Test
+    void finishedBackupsDoNotBlockNewOnes() {
+        try (Backups backups = backups(0, LONG)) {
+            for (int count = 0; count <= Backups.MAX_OPEN; count++) {
+                assertThat(ask(backups, 0, 0)).isInstanceOf(Response.BackupPart.class);
+            }
+        }
+    }
+
+    private void fillSeveralParts() {
+        for (int client = 0; client < 2_000; client++) {
+            open(client);
+        }
+    }
+
     private void open(long client) {
         Command open =
                 new Command.OpenSession(
@@ -81,7 +94,8 @@ class BackupsTest {
 
     @Test
     void fewBackupsAreReadAtOnceAndIdleOnesAreForgotten() throws Exception {
-        try (Backups backups = backups(0, Duration.ofMillis(500))) {
+        fillSeveralParts();
+        try (Backups backups = backups(0, Duration.ofSeconds(3))) {
             List<Long> begun = new ArrayList<>();
             Response last = ask(backups, 0, 0);
             while (last instanceof Response.BackupPart part) {
@@ -94,7 +108,7 @@ class BackupsTest {
             TestGroup.await(
                     () ->
                             ask(backups, begun.get(0), 0) instanceof Response.Refused
-                                    || isIdleFor(600),
+                                    || isIdleFor(3_100),
                     "the first is forgotten");
             assertThat(ask(backups, 0, 0)).isInstanceOf(Response.BackupPart.class);
         }
