@@ -9,6 +9,8 @@ import io.raftlock.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+import java.util.Optional;
+
 /** Transfers leadership, and waits until the successor leads. */
 @Command(
         name = "transfer",
@@ -60,15 +62,19 @@ final class TransferCommand extends LeaderCommand {
         // Only the leader answers the first request, and the others go to the same node.
         leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
         String own = leader.ask(new Request.Members(), Response.Members.class).ownAddress();
-        return leader
-                .ask(new Request.DescribeMembership(), Response.Membership.class)
-                .members()
-                .stream()
-                .map(Response.Member::addresses)
-                .filter(member -> member.raft().equals(own))
-                .map(MemberAddresses::id)
-                .findFirst()
-                .orElse(own);
+        Optional<String> id =
+                leader
+                        .ask(new Request.DescribeMembership(), Response.Membership.class)
+                        .members()
+                        .stream()
+                        .map(Response.Member::addresses)
+                        .filter(member -> member.raft().equals(own))
+                        .map(MemberAddresses::id)
+                        .findFirst();
+        // The cluster records no ids while it has a member of version 0.1.
+        return id.isPresent()
+                ? id.get()
+                : leader.ask(new Request.Status(), Response.NodeStatus.class).nodeId();
     }
 
     private void print(String outcome, String leader, String text) {

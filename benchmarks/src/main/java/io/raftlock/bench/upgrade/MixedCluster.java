@@ -122,12 +122,7 @@ final class MixedCluster implements AutoCloseable {
     }
 
     private void transfer(String id, Distribution build) {
-        if (builds.values().stream().allMatch(this::hasAdministration)) {
-            command(build, "transfer", id);
-        } else {
-            // The command cannot confirm the result while a member is too old for it.
-            Programs.run(Expect.BOUND, commandLine(build, "transfer", id), "", Map.of());
-        }
+        command(build, "transfer", id);
         Await.until(
                 id + " leads",
                 Expect.BOUND,
