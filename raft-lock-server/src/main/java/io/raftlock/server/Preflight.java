@@ -19,6 +19,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -42,12 +43,15 @@ public final class Preflight {
 
     /**
      * Like {@link #check(NodeConfig)}, for a node that may be running, so its ports may be in use.
-     * Also checks what the start would find out next: whose data the directory holds, and that
-     * RocksDB loads.
+     * Also checks what the start would find out next: that the certificate names this node, whose
+     * data the directory holds, and that RocksDB loads.
      */
     public static void checkForRestart(NodeConfig whole) throws NodeStartException {
         checkHost(whole, false);
         ServerConfig config = whole.server();
+        for (HostPort own : List.of(config.self().raft(), config.self().client())) {
+            config.tls().ifPresent(tls -> NodeTls.checkHost(tls, own.host()));
+        }
         Optional<String> unused =
                 DataDirectory.membership(
                         config.dataDir(), config.cluster(), config.nodeId(), Function.identity());
@@ -95,6 +99,12 @@ public final class Preflight {
             throw new ConfigException(
                     "data-dir",
                     "%s is not valid text in this locale: use a path in UTF-8, and a UTF-8 locale"
+                            .formatted(dataDir));
+        }
+        if (Files.isSymbolicLink(dataDir) && Files.notExists(dataDir)) {
+            throw new ConfigException(
+                    "data-dir",
+                    "%s is a link to a directory that does not exist: mount or create it"
                             .formatted(dataDir));
         }
         Path existing = Disks.nearestExisting(dataDir);

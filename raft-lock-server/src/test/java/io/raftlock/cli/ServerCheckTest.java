@@ -58,6 +58,35 @@ class ServerCheckTest {
     }
 
     @Test
+    void aValueThatYamlRejectsGetsTheSameAdvice() throws IOException {
+        assertThat(check("api-hosts: [*.example.org]")).isEqualTo(2);
+        assertThat(program.err()).contains("put it in quotes");
+    }
+
+    @Test
+    void aLinkToAMissingVolumeFails() throws IOException {
+        Files.createSymbolicLink(folder.resolve("data"), folder.resolve("missing"));
+        assertThat(check("")).isEqualTo(2);
+        assertThat(program.err()).contains("mount or create it");
+    }
+
+    @Test
+    void theCertificateMustNameTheNode() throws IOException {
+        assertThat(
+                        program.run(
+                                "certs",
+                                "--out",
+                                folder.toString(),
+                                "own=127.0.0.1",
+                                "other=127.0.0.2"))
+                .isZero();
+        assertThat(check("tls: {certificate: own.pem, key: own.key, authority: ca.pem}")).isZero();
+        assertThat(check("tls: {certificate: other.pem, key: other.key, authority: ca.pem}"))
+                .isEqualTo(2);
+        assertThat(program.err()).contains("not for 127.0.0.1");
+    }
+
+    @Test
     void aWrongLogLevelFails() throws IOException {
         assertThat(check("log-level: loud")).isEqualTo(2);
         assertThat(program.err()).contains("log-level");

@@ -146,8 +146,11 @@ final class ConfigYaml {
                     ? ConfigException.of(file, lineOf(mismatch), problem, mismatch)
                     : new ConfigException(key, problem);
         } catch (JsonProcessingException malformed) {
-            throw ConfigException.of(
-                    file, lineOf(malformed), malformed.getOriginalMessage(), malformed);
+            String problem = String.valueOf(malformed.getOriginalMessage());
+            if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
+                problem = "found an unquoted value that starts with *, & or !: put it in quotes";
+            }
+            throw ConfigException.of(file, lineOf(malformed), problem, malformed);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("reading from memory", unreadable);
         }

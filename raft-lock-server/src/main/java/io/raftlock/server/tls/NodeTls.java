@@ -182,6 +182,24 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
+    /**
+     * Checks that others can verify the node's certificate when they connect to that host.
+     *
+     * @throws ConfigException if not
+     */
+    public static void checkHost(Tls settings, String host) {
+        X509Certificate own = Identity.read(settings.certificate(), settings.key()).chain().get(0);
+        if (!PeerCertificate.isFor(own, host)) {
+            throw new ConfigException(
+                    "tls.certificate",
+                    "is for %s, not for %s: issue it with %s, or correct \"members\""
+                            .formatted(
+                                    PeerCertificate.hosts(own),
+                                    host,
+                                    PeerCertificate.alternativeNameFor(host)));
+        }
+    }
+
     private static Contexts read(Tls settings, boolean requiresUsage) {
         Identity identity = Identity.read(settings.certificate(), settings.key());
         List<X509Certificate> authorities = new PemFile(settings.authority()).certificates();
