@@ -139,7 +139,7 @@ public record PemFile(Path path) {
             throw wrong("does not exist");
         } catch (IOException unreadable) {
             throw wrong(
-                    "cannot be read (%s): give read access to the user that runs this process"
+                    "cannot be read (%s): give read access to the user that runs this process, also on its directory"
                             .formatted(unreadable.getClass().getSimpleName()));
         }
     }

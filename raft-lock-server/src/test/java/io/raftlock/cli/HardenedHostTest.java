@@ -89,7 +89,9 @@ class HardenedHostTest {
                 rm -r disk/data/*
                 mkdir disk/data/lost+found
                 raft-lock restore - <backup
+                RAFT_LOCK_DATA_DIR=$PWD/parent/data raft-lock restore backup
+                echo modes $(stat -c %a parent parent/data)
                 """;
-        assertThat(onHost("ro", script)).contains("Node n1 can start now");
+        assertThat(onHost("ro", script)).contains("Node n1 can start now", "modes 751 700");
     }
 }

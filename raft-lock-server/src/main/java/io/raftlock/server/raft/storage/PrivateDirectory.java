@@ -33,8 +33,17 @@ final class PrivateDirectory {
         for (Path made = root.toAbsolutePath();
                 made != null && !made.equals(existing);
                 made = made.getParent()) {
+            if (!made.normalize().startsWith(root.toAbsolutePath().normalize())
+                    && !made.endsWith("..")) {
+                letAllPass(made);
+            }
             user.take(made);
         }
+    }
+
+    /** Under a strict umask, a parent that root creates would lock the node's user out. */
+    private static void letAllPass(Path parent) {
+        boolean unused = parent.toFile().setExecutable(true, /* ownerOnly= */ false);
     }
 
     private static void create(Path root) throws IOException {
