@@ -20,6 +20,7 @@ class HardenedHostTest {
             set -e
             umask 027
             unset RAFT_LOCK_ENDPOINTS
+            export LC_ALL=C
             export RAFT_LOCK_CONFIG=$PWD/node.yaml
             export RAFT_LOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=$PWD/temporary"
             mkdir disk temporary
@@ -65,7 +66,9 @@ class HardenedHostTest {
                 raft-lock status >/dev/full || echo status $?
                 raft-lock status | grep -q NODE; echo piped ${PIPESTATUS[0]}
                 raft-lock users add ops >/dev/full || echo users $?
-                echo entries $(LC_ALL=C ls disk/data)
+                raft-lock users grant ops acquire 订单/
+                grep -q 订单/ log
+                echo entries $(ls disk/data)
                 """;
         assertThat(onHost("noexec", script))
                 .contains(
