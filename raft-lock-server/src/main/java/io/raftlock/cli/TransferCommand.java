@@ -21,6 +21,8 @@ import java.util.Optional;
         footer = {"  raft-lock transfer", "  raft-lock transfer n2"},
         mixinStandardHelpOptions = true)
 final class TransferCommand extends LeaderCommand {
+    private static final int MAX_POLLS = 100;
+    private static final long POLL_MILLIS = 100;
 
     @Parameters(
             paramLabel = "ID",
@@ -36,14 +38,18 @@ final class TransferCommand extends LeaderCommand {
         Request transfer =
                 new Request.TransferLeadership(
                         secret, fitting("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
-        String before = leaderId(leader, secret);
+        Optional<String> recorded = recordedLeader(leader, secret);
+        String before = recorded.isPresent() ? recorded.get() : reportedLeader(leader);
         if (before.equals(successor)) {
             print("unchanged", before, "nothing to do: " + before + " is already the leader");
             return ExitCode.OK;
         }
         // Answered when the successor leads.
         leader.ask(transfer, Response.Done.class);
-        String now = leaderId(leader, secret);
+        // Without recorded ids, the successor may be too old to be asked, so its predecessor is.
+        Optional<String> next =
+                recorded.isPresent() ? recordedLeader(leader, secret) : Optional.empty();
+        String now = next.isPresent() ? next.get() : reportedLeader(leader);
         if (successor.isEmpty() ? now.equals(before) : !now.equals(successor)) {
             print(
                     "unfinished",
@@ -57,24 +63,36 @@ final class TransferCommand extends LeaderCommand {
         return ExitCode.OK;
     }
 
-    /** Not by the status, for which a node sums up its whole state. */
-    private static String leaderId(LeaderCalls leader, String secret) throws InterruptedException {
+    /**
+     * Avoids the status, for which a node sums up its whole state. Empty while the cluster records
+     * no ids, because it has a member of version 0.1.
+     */
+    private static Optional<String> recordedLeader(LeaderCalls leader, String secret)
+            throws InterruptedException {
         // Only the leader answers the first request, and the others go to the same node.
         leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
         String own = leader.ask(new Request.Members(), Response.Members.class).ownAddress();
-        Optional<String> id =
-                leader
-                        .ask(new Request.DescribeMembership(), Response.Membership.class)
-                        .members()
-                        .stream()
-                        .map(Response.Member::addresses)
-                        .filter(member -> member.raft().equals(own))
-                        .map(MemberAddresses::id)
-                        .findFirst();
-        // The cluster records no ids while it has a member of version 0.1.
-        return id.isPresent()
-                ? id.get()
-                : leader.ask(new Request.Status(), Response.NodeStatus.class).nodeId();
+        return leader
+                .ask(new Request.DescribeMembership(), Response.Membership.class)
+                .members()
+                .stream()
+                .map(Response.Member::addresses)
+                .filter(member -> member.raft().equals(own))
+                .map(MemberAddresses::id)
+                .findFirst();
+    }
+
+    /** Returns the leader according to the status of the node that answered last. */
+    private static String reportedLeader(LeaderCalls calls) throws InterruptedException {
+        for (int poll = 0; poll < MAX_POLLS; poll++) {
+            String id = calls.ask(new Request.Status(), Response.NodeStatus.class).leaderId();
+            if (!id.isEmpty()) {
+                return id;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        throw new CommandException(
+                ExitCode.NO_LEADER, "there is no leader now: see \"raft-lock status\"");
     }
 
     private void print(String outcome, String leader, String text) {
