@@ -86,6 +86,9 @@ public final class Main {
             setUpForCommand();
         }
         PeerResolver.forgetSoon();
+        // The JDK refuses callers whose server name (SNI) has an underscore, and a node has no use
+        // for that name. The switch is for the whole JVM, so only the process's owner may set it.
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         CommandLine program =
                 commandLine(System.getenv(), args)
                         .setOut(new PrintWriter(StandardOutput.stream(), true, UTF_8))

@@ -84,6 +84,9 @@ class ServerCheckTest {
         assertThat(check("tls: {certificate: other.pem, key: other.key, authority: ca.pem}"))
                 .isEqualTo(2);
         assertThat(program.err()).contains("not for 127.0.0.1");
+        assertThat(System.getProperty("jdk.tls.server.disableExtensions"))
+                .as("SNI stays on for an application that uses the node's classes")
+                .isNull();
     }
 
     @Test

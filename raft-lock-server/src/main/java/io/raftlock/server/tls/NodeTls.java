@@ -50,14 +50,6 @@ public final class NodeTls implements AutoCloseable {
     private static final int THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
-    static {
-        // The JDK refuses callers whose server name (SNI) has an underscore, and a node has no use
-        // for that name. The switch is for the whole JVM, so an embedded node leaves it alone.
-        if (ClassLoader.getSystemClassLoader().equals(NodeTls.class.getClassLoader())) {
-            System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
-        }
-    }
-
     /** What is made of the files, for each port and for connections to other nodes. */
     private record Contexts(
             SslContext clients,
