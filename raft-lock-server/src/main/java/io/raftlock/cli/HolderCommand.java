@@ -81,7 +81,7 @@ final class HolderCommand implements Callable<Integer> {
     }
 
     private int fail(RuntimeException why, int code) {
-        output.err().println("raft-lock: " + OneLine.of(String.valueOf(why.getMessage())));
+        output.warn(OneLine.of(String.valueOf(why.getMessage())));
         return code;
     }
 

@@ -1,7 +1,6 @@
 package io.raftlock.cli;
 
 import io.raftlock.protocol.LockName;
-import io.raftlock.server.ExitCode;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -15,15 +14,6 @@ final class LockNameConverter implements ITypeConverter<String> {
             return text;
         } catch (IllegalArgumentException wrong) {
             throw new TypeConversionException(wrong.getMessage());
-        }
-    }
-
-    /** The JVM replaces bytes that its locale lacks, which would name another file. */
-    static void requireDecoded(String argument) {
-        if (argument.indexOf('\uFFFD') >= 0) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "an argument is not valid text in this locale: use UTF-8, and set LC_ALL=C.UTF-8");
         }
     }
 }

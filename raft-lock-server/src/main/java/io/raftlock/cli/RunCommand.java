@@ -139,7 +139,7 @@ final class RunCommand implements Callable<Integer> {
         RunListener report = new RunReport(name, json, isQuiet, line.getErr());
         try (JobControl control = JobControl.open()) {
             if (!control.keepsArguments()) {
-                command.forEach(LockNameConverter::requireDecoded);
+                command.forEach(RunCommand::requireDecoded);
             }
             return run(Objects.requireNonNull(cluster), control, report);
         } catch (LockRefusedException refused) {
@@ -209,6 +209,15 @@ final class RunCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--nonblock and --wait cannot be combined: use one of them");
+        }
+    }
+
+    /** The JVM replaces bytes that its locale lacks, which would name another file. */
+    private static void requireDecoded(String argument) {
+        if (argument.indexOf('\uFFFD') >= 0) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "an argument is not valid text in this locale: use UTF-8, and set LC_ALL=C.UTF-8");
         }
     }
 

@@ -84,7 +84,7 @@ final class WatchCommand extends LeaderCommand {
                 if (failure.exitCode() != ExitCode.NO_LEADER) {
                     throw failure;
                 }
-                output.err().println("raft-lock: " + failure.getMessage());
+                output.warn(String.valueOf(failure.getMessage()));
             }
         }
     }

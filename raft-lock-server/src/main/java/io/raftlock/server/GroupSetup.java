@@ -42,12 +42,16 @@ public final class GroupSetup {
 
     /** Returns null for a node without TLS. */
     static @Nullable NodeTls tls(NodeConfig config) {
-        ServerConfig.Member self = config.server().self();
-        List<String> hosts = List.of(self.raft().host(), self.client().host());
+        List<String> hosts = ownHosts(config.server());
         return config.server()
                 .tls()
                 .map(files -> new NodeTls(files, config.requiresExtendedKeyUsage(), hosts))
                 .orElse(null);
+    }
+
+    /** Returns the hosts that the node's certificate must name. */
+    static List<String> ownHosts(ServerConfig config) {
+        return List.of(config.self().raft().host(), config.self().client().host());
     }
 
     static GroupSettings settings(NodeConfig whole, @Nullable NodeTls tls) {

@@ -19,7 +19,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,7 +37,7 @@ public final class Preflight {
      * @throws ConfigException naming the first key whose value cannot be used
      */
     public static void check(NodeConfig whole) {
-        checkHost(whole, true);
+        checkResources(whole, true);
     }
 
     /**
@@ -47,10 +46,10 @@ public final class Preflight {
      * data the directory holds, and that RocksDB loads.
      */
     public static void checkForRestart(NodeConfig whole) throws NodeStartException {
-        checkHost(whole, false);
+        checkResources(whole, false);
         ServerConfig config = whole.server();
-        for (HostPort own : List.of(config.self().raft(), config.self().client())) {
-            config.tls().ifPresent(tls -> NodeTls.checkHost(tls, own.host()));
+        for (String host : GroupSetup.ownHosts(config)) {
+            config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));
         }
         Optional<String> unused =
                 DataDirectory.membership(
@@ -58,7 +57,7 @@ public final class Preflight {
         Engine.prepareStorage(config.dataDir());
     }
 
-    private static void checkHost(NodeConfig whole, boolean needsPorts) {
+    private static void checkResources(NodeConfig whole, boolean needsPorts) {
         ServerConfig config = whole.server();
         Map<String, HostPort> addresses = new LinkedHashMap<>();
         addresses.put("raft-address", config.raftAddress());

@@ -131,16 +131,12 @@ final class MixedCluster implements AutoCloseable {
 
     /** Runs a {@code raft-lock} command of that build with the first node's configuration. */
     String command(Distribution build, String... arguments) {
-        return Programs.check(Expect.BOUND, commandLine(build, arguments), "");
-    }
-
-    private List<String> commandLine(Distribution build, String... arguments) {
         List<String> line = new ArrayList<>(List.of(Programs.ofJdk("java")));
         line.addAll(JVM_FLAGS);
         line.addAll(List.of("-jar", build.jar().toString()));
         line.addAll(List.of(arguments));
         line.addAll(List.of("--config", specs.get(0).configFile().toString()));
-        return line;
+        return Programs.check(Expect.BOUND, line, "");
     }
 
     /** Returns a builder of clients, without credentials. */

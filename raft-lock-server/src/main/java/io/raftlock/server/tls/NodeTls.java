@@ -107,7 +107,7 @@ public final class NodeTls implements AutoCloseable {
         X509Certificate certificate = contexts.get().certificate();
         this.hosts.stream()
                 .filter(host -> !PeerCertificate.isFor(certificate, host))
-                .forEach(host -> LOG.warn("{}", notFor(certificate, host)));
+                .forEach(host -> LOG.warn("{}", notFor(settings, certificate, host)));
         ScheduledFuture<?> unused =
                 looks.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
     }
@@ -124,13 +124,13 @@ public final class NodeTls implements AutoCloseable {
         for (String host : hosts) {
             if (PeerCertificate.isFor(inUse.certificate(), host)
                     && !PeerCertificate.isFor(renewed.certificate(), host)) {
-                throw new IllegalArgumentException(notFor(renewed.certificate(), host));
+                throw new IllegalArgumentException(notFor(settings, renewed.certificate(), host));
             }
         }
         return renewed;
     }
 
-    private String notFor(X509Certificate certificate, String host) {
+    private static String notFor(Tls settings, X509Certificate certificate, String host) {
         return ("the certificate in %s is for %s, not for %s, which is this node's host in"
                         + " \"members\": issue one with the subject alternative name %s")
                 .formatted(
@@ -182,13 +182,7 @@ public final class NodeTls implements AutoCloseable {
     public static void checkHost(Tls settings, String host) {
         X509Certificate own = Identity.read(settings.certificate(), settings.key()).chain().get(0);
         if (!PeerCertificate.isFor(own, host)) {
-            throw new ConfigException(
-                    "tls.certificate",
-                    "is for %s, not for %s: issue it with %s, or correct \"members\""
-                            .formatted(
-                                    PeerCertificate.hosts(own),
-                                    host,
-                                    PeerCertificate.alternativeNameFor(host)));
+            throw new ConfigException("tls.certificate", notFor(settings, own, host));
         }
     }
 

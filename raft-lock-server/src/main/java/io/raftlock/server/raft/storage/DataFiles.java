@@ -49,7 +49,7 @@ public final class DataFiles {
     }
 
     /** Adds the path and what is below it, without following links. */
-    static void collect(Path path, List<Path> found) throws IOException {
+    private static void collect(Path path, List<Path> found) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             for (Path entry : entries(path)) {
                 if (!isIgnored(String.valueOf(entry.getFileName()))) {
