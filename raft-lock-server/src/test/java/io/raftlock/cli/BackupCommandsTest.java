@@ -17,7 +17,6 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,8 +25,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The commands {@code backup}, {@code restore} and {@code recover}. */
 class BackupCommandsTest {
@@ -44,17 +42,7 @@ class BackupCommandsTest {
     @TempDir private Path folder;
 
     private CapturedProgram program = new CapturedProgram();
-    private List<Integer> ports = List.of();
-
-    @BeforeEach
-    void choosePorts() throws IOException {
-        ports = new ArrayList<>();
-        for (int port = 0; port < 4; port++) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                ports.add(socket.getLocalPort());
-            }
-        }
-    }
+    private final List<Integer> ports = Stream.generate(TestPorts::unused).limit(4).toList();
 
     @Test
     void aNodeIsLostAndItsClusterRestoredAndThenRecovered() throws Exception {

@@ -2,7 +2,6 @@ package io.raftlock.cli;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
-import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigLoader;
@@ -26,8 +25,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * these three; n4 is a spare, whose configuration names all four.
  */
 final class Machines implements AutoCloseable {
-    /** Shared, since the ports of a stopped node look free to tests that run beside it. */
-    private static final LoopbackPorts PORTS = new LoopbackPorts();
 
     /** Nodes that have ended for another reason than being removed or superseded. */
     final List<String> crashes = new CopyOnWriteArrayList<>();
@@ -43,10 +40,6 @@ final class Machines implements AutoCloseable {
             all.add(new Machine("n" + number));
         }
         configure(true);
-    }
-
-    private static synchronized int freePort() {
-        return PORTS.next();
     }
 
     Machine get(int number) {
@@ -91,8 +84,8 @@ final class Machines implements AutoCloseable {
     /** One machine, with its node and its disk. */
     final class Machine implements FatalHandler {
         final String id;
-        final String raft = "127.0.0.1:" + freePort();
-        final String client = "127.0.0.1:" + freePort();
+        final String raft = TestPorts.unusedAddress();
+        final String client = TestPorts.unusedAddress();
         final Path data;
         final Path config;
 

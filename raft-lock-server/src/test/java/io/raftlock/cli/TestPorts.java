@@ -1,20 +1,16 @@
 package io.raftlock.cli;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.raftlock.harness.host.LoopbackPorts;
 
 /** Ports of the loopback interface at which nobody listens. */
 final class TestPorts {
     private TestPorts() {}
 
-    static int unused() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    static int unused() {
+        return new LoopbackPorts().next();
     }
 
-    static String unusedAddress() throws IOException {
+    static String unusedAddress() {
         return "127.0.0.1:" + unused();
     }
 }

@@ -1,33 +1,61 @@
 package io.raftlock.harness.host;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
-import java.util.Set;
+import java.net.SocketException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * Free ports on 127.0.0.1. They lie below the range from which the kernel takes the ports of
  * outgoing connections, so that a node that was killed finds its own free when it comes back.
+ *
+ * <p>The ports of a node that is not running look free. To keep tests in other processes from
+ * taking them, a process reserves ports in blocks, by binding the first port of a block for UDP
+ * until it exits. Any thread may call: the reservations are guarded by the class's monitor.
  */
 public final class LoopbackPorts {
     private static final int FIRST = 15_000;
-    private static final int AFTER_LAST = 32_000;
-    private static final int TRIES = 1_000;
+    private static final int BLOCK_SIZE = 100;
+    private static final int BLOCKS = 170;
 
-    private final Set<Integer> taken = new HashSet<>();
+    /** Keeps the sockets from being collected, which would close them. */
+    private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
 
-    /** Returns a port that is free now and was not returned before. */
+    private static int usedInBlock = BLOCK_SIZE;
+
+    /** Returns a port that is free now, and that no running process has been given before. */
     public int next() {
-        for (int i = 0; i < TRIES; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, AFTER_LAST);
-            if (!taken.contains(port) && isFree(port)) {
-                taken.add(port);
-                return port;
+        return IntStream.generate(LoopbackPorts::nextReserved)
+                .filter(LoopbackPorts::isFree)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static synchronized int nextReserved() {
+        if (usedInBlock == BLOCK_SIZE) {
+            RESERVED.addLast(reserveBlock());
+            usedInBlock = 0;
+        }
+        return RESERVED.getLast().getLocalPort() + usedInBlock++;
+    }
+
+    private static DatagramSocket reserveBlock() {
+        int start = ThreadLocalRandom.current().nextInt(BLOCKS);
+        SocketException lastFailure = null;
+        for (int block = start; block < start + BLOCKS; block++) {
+            try {
+                return new DatagramSocket(
+                        FIRST + (block % BLOCKS) * BLOCK_SIZE, InetAddress.getLoopbackAddress());
+            } catch (SocketException reserved) {
+                lastFailure = reserved;
             }
         }
-        throw new IllegalStateException("no free port on 127.0.0.1");
+        throw new IllegalStateException("no free port on 127.0.0.1", lastFailure);
     }
 
     private static boolean isFree(int port) {

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -38,8 +39,6 @@ import io.raftlock.server.raft.transport.RaftMessage;
 import io.raftlock.server.raft.transport.TransportSecurity;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,14 +149,9 @@ public final class TestGroup implements AutoCloseable {
         this.root = root;
         this.tuning = tuning;
         List<Member> made = new ArrayList<>();
-        List<ServerSocket> taken = new ArrayList<>();
+        LoopbackPorts ports = new LoopbackPorts();
         for (int at = 1; at <= size; at++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host));
-            taken.add(socket);
-            made.add(new Member("n" + at, host, socket.getLocalPort(), "client-of-n" + at + ":1"));
-        }
-        for (ServerSocket socket : taken) {
-            socket.close();
+            made.add(new Member("n" + at, host, ports.next(), "client-of-n" + at + ":1"));
         }
         members = List.copyOf(made);
     }

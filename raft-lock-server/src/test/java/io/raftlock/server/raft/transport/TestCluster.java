@@ -8,12 +8,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
+import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -53,17 +50,8 @@ final class TestCluster {
         ThreadPoolsFactory.registerThreadPool(group, closures);
     }
 
-    /** Below the range from which the kernel takes ports for outgoing connections. */
-    static PeerId freePeer() throws IOException {
-        InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(15_000, 30_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, loopback)) {
-                return new PeerId("127.0.0.1", socket.getLocalPort());
-            } catch (BindException e) {
-                // in use; try another
-            }
-        }
+    static PeerId freePeer() {
+        return new PeerId("127.0.0.1", new LoopbackPorts().next());
     }
 
     TestNode start(PeerId peer, Configuration initial) throws IOException {
