@@ -90,23 +90,23 @@ public final class Sabotage {
                             new SourceChange(
                                     "net/RequestRouter",
                                     List.of(
-                                            "case ATTACH ->\n                    onLeader(",
+                                            "case ATTACH -> onLeader(",
                                             "case ATTACH -> anywhere(",
-                                            "case KEEP_ALIVE ->\n                    onLeader(",
+                                            "case KEEP_ALIVE -> onLeader(",
                                             "case KEEP_ALIVE -> anywhere(",
-                                            "    private void onLeader(",
+                                            "private void onLeader(",
                                             "void anywhere(Object from, long callId, Runnable handler) { handler.run(); } private void onLeader(")),
                             new SourceChange(
                                     "net/SessionCalls",
                                     List.of(
                                             "if (sessions.isOpen(session, line)) {",
                                             "if (true) {",
-                                            "keepAlives.ask(\n                    request.session(),\n                    reply(\n",
-                                            "(reply(",
+                                            "request.session())) { keepAlives.ask(request.session(), reply(",
+                                            "request.session())) { (reply(",
                                             "answers.keptAlive(from, frame, request)));",
                                             "answers.keptAlive(from, frame, request))).alive();"))));
 
-    private static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
+    static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
 
     private Sabotage() {}
 
@@ -130,10 +130,13 @@ public final class Sabotage {
                             .formatted(name, String.join(", ", names())));
         }
         Path sources = Path.of(System.getProperty(SOURCES_PROPERTY, DEFAULT_SOURCES));
-        for (SourceChange change :
-                OWN.containsKey(name) ? OWN.get(name) : Mutation.valueOf(name).changes()) {
+        for (SourceChange change : changes(name)) {
             compile(change, sources, folder);
         }
+    }
+
+    static List<SourceChange> changes(String name) {
+        return OWN.containsKey(name) ? OWN.get(name) : Mutation.valueOf(name).changes();
     }
 
     /** Returns where a run keeps the classes with its bug. */

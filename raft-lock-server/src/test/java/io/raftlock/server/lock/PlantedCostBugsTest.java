@@ -2,7 +2,7 @@ package io.raftlock.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.server.mutation.SourceChange;
+import io.raftlock.server.mutation.CostBug;
 import io.raftlock.server.steps.CountingLoader;
 
 import org.junit.jupiter.api.Test;
@@ -15,56 +15,37 @@ import java.util.List;
 class PlantedCostBugsTest {
     @Test
     void anUpgradeThatCopiesAllHoldsIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "lock/SharedHolds",
-                        "generation == older.generation ?",
-                        "generation == older.generation && upgrade == null ?");
+        CountingLoader server = with(CostBug.AN_UPGRADE_COPIES_ALL_HOLDS);
         assertFound(excessWork(server, Crowd.READERS), "upgrade");
     }
 
     @Test
     void anExpiryThatScansAllHoldsIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "lock/Lock",
-                        "holds.index().withToken(token, clockMillis, most)",
-                        "grants().stream().filter(hold -> hold.token() == token && hold.isExpired(clockMillis)).limit(most).toList()");
+        CountingLoader server = with(CostBug.AN_EXPIRY_SCANS_ALL_HOLDS);
         assertFound(excessWork(server, Crowd.READERS), "expire one");
     }
 
     @Test
     void aCopyThatCallsNoCodeOfTheServerIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "lock/FairQueue",
-                        "waiters.values().iterator()",
-                        "new java.util.ArrayList<>(waiters.values()).iterator()");
+        CountingLoader server = with(CostBug.THE_JDK_COPIES_ALL_WAITERS);
         assertFound(excessWork(server, Crowd.WAITERS_OF_A_MUTEX), "hand over");
     }
 
     @Test
     void aReadThatWalksAllDeadlinesIsFound() throws Exception {
-        CountingLoader server = with("lock/HoldDeadlines", ".takeWhile(", ".filter(");
+        CountingLoader server = with(CostBug.A_READ_WALKS_ALL_DEADLINES);
         assertFound(excessWork(server, Crowd.HELD_MUTEXES), "overdueHolds");
     }
 
     @Test
     void aSearchWithoutABoundIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "lock/Waits",
-                        "closedBy(claim, locks, blocked, budget.search())",
-                        "closedBy(claim, locks, blocked, unbounded())",
-                        "private final Rules rules;",
-                        "private final Rules rules; private WorkBudget.Search unbounded() { WorkBudget own = new WorkBudget(Capacity.STANDARD, rules); own.beginEntry(); return own.search(); }");
+        CountingLoader server = with(CostBug.A_SEARCH_HAS_NO_BOUND);
         assertFound(excessWork(server, Crowd.SEARCHES_THROUGH_CROWDS), "wait for a chain");
     }
 
     @Test
     void aSetThatIsWrittenForEachOfItsLocksIsFound() throws Exception {
-        CountingLoader server =
-                with("format/LockRecordCodec", "&& takeKnown(claim) != null", "&& false");
+        CountingLoader server = with(CostBug.A_SET_IS_WRITTEN_FOR_EACH_LOCK);
         assertFound(
                 server.findings(SnapshotSizeTest.class, "excessOfLargeSets", "held"),
                 "bytes of format 6");
@@ -72,11 +53,7 @@ class PlantedCostBugsTest {
 
     @Test
     void aSetThatIsLoadedForEachOfItsLocksIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "format/LockRecordCodec",
-                        "return known == null ? claim : known;",
-                        "return claim;");
+        CountingLoader server = with(CostBug.A_SET_IS_LOADED_FOR_EACH_LOCK);
         assertFound(
                 server.findings(SnapshotSizeTest.class, "excessOfLargeSets", "waiting"),
                 "heap of format 5");
@@ -84,29 +61,20 @@ class PlantedCostBugsTest {
 
     @Test
     void heapThatGrowsFasterThanTheClaimsIsFound() throws Exception {
-        CountingLoader server =
-                with(
-                        "lock/FairQueue",
-                        "record Place(Claim claim, long number)",
-                        "record Place(Claim claim, long number, byte[] ahead)",
-                        "new Place(claim, queue.lastPlace)",
-                        "new Place(claim, queue.lastPlace, new byte[queue.size() / 8])");
+        CountingLoader server = with(CostBug.HEAP_GROWS_FASTER_THAN_CLAIMS);
         assertFound(server.findings(SnapshotSizeTest.class, "excessOfMany", "WAITERS"), "heap");
     }
 
     @Test
     void aCopyOfANameThatTheFootprintLeavesOutIsFound() throws Exception {
-        CountingLoader server =
-                with("lock/LockCommands", "locks.sharingName(acquire.lock())", "acquire.lock()");
+        CountingLoader server = with(CostBug.THE_FOOTPRINT_OMITS_A_COPIED_NAME);
         assertFound(
                 server.findings(FootprintTest.class, "misestimates", "READERS_OF_A_LONG_NAME"),
                 "below the live heap");
     }
 
-    private static CountingLoader with(String file, String... replacements) throws IOException {
-        return new CountingLoader(
-                new SourceChange(file, List.of(replacements))
-                        .compiled(Path.of("src", "main", "java")));
+    private static CountingLoader with(CostBug bug) throws IOException {
+        return new CountingLoader(bug.change().compiled(Path.of("src", "main", "java")));
     }
 
     private static List<String> excessWork(CountingLoader server, Crowd crowd)

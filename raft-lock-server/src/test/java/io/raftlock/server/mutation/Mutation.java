@@ -8,10 +8,7 @@ import java.util.List;
  * had.
  */
 public enum Mutation {
-    REQUESTS_ARE_NOT_REMEMBERED(
-            "lock/AnsweredRequests",
-            "            answers.add(index, answer);",
-            "            return;"),
+    REQUESTS_ARE_NOT_REMEMBERED("lock/AnsweredRequests", "answers.add(index, answer);", "return;"),
 
     A_CANCEL_THAT_OVERTAKES_ITS_ACQUIRE_IS_FORGOTTEN(
             "lock/LockCommands",
@@ -20,8 +17,8 @@ public enum Mutation {
     A_CANCEL_DOES_NOT_END_A_HOLD("lock/LockCommands", "claims.cancelHold(at, session, hold);", ""),
     WAITS_OUTLIVE_THEIR_SESSION(
             "lock/Claims",
-            "stopWaiting(session, claim);\n            awaited",
-            "session.removeWait(claim);\n            awaited"),
+            "stopWaiting(session, claim); awaited",
+            "session.removeWait(claim); awaited"),
     AN_EXPIRY_IS_NOT_CHECKED_AGAIN(
             "lock/SessionCommands",
             "if (session == null || session.lastCommand() != expire.lastCommand()) {",
@@ -34,7 +31,7 @@ public enum Mutation {
             "roundEnded(confirmed)); any.accept(true);"),
     AN_EXPIRY_IS_FORWARDED_TO_THE_NEXT_LEADER(
             "session/LeaderTerm",
-            "log.propose(\n                term,",
+            "log.propose(term,",
             "((io.raftlock.server.log.ReplicatedLog) log).propose("),
     A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? latenessNanos : 0", "0"),
 
@@ -58,8 +55,8 @@ public enum Mutation {
             "lock/Lock", "grant.token() == token && grant.isExpired", "grant.isExpired"),
     A_RETRIED_RELEASE_IS_REFUSED(
             "lock/LockStateMachine",
-            "        if (firstAnswer != null) {",
-            "        if (firstAnswer != null && !(request instanceof Request.Release)) {"),
+            "if (firstAnswer != null) {",
+            "if (firstAnswer != null && !(request instanceof Request.Release)) {"),
 
     A_SNAPSHOT_FORGETS_ANSWERS(
             "lock/Session",
@@ -115,24 +112,24 @@ public enum Mutation {
 
     A_RETRIED_EXTENSION_EXTENDS_AGAIN(
             "lock/LockStateMachine",
-            "        if (firstAnswer != null) {",
-            "        if (firstAnswer != null && !(request instanceof Request.ExtendHold)) {"),
+            "if (firstAnswer != null) {",
+            "if (firstAnswer != null && !(request instanceof Request.ExtendHold)) {"),
     A_HOLD_IS_EXTENDED_AFTER_ITS_END(
             "lock/LockCommands",
-            "extend.token());\n        if (hold == null || hold.isExpired(clockMillis)) {",
-            "extend.token());\n        if (hold == null) {"),
+            "extend.token()); if (hold == null || hold.isExpired(clockMillis)) {",
+            "extend.token()); if (hold == null) {"),
 
     A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN(
             "lock/Locks", "!isNextElsewhere(next, now.name())", "false"),
     A_RELEASE_FREES_ONE_LOCK_OF_A_SET(
             "lock/Locks",
-            "holdEnded(ended);\n        for (LockName name : claim.names()) {",
-            "holdEnded(ended);\n        for (LockName name : List.of(claim.name())) {"),
+            "holdEnded(ended); for (LockName name : claim.names()) {",
+            "holdEnded(ended); for (LockName name : List.of(claim.name())) {"),
 
     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION(
             "lock/Claims",
-            "for (Claim claim : session.holds()) {\n            endHold(",
-            "for (Claim claim : session.holds()) {\n            stopHolding("),
+            "for (Claim claim : session.holds()) { endHold(",
+            "for (Claim claim : session.holds()) { stopHolding("),
     A_DETACHED_HOLD_ENDS_AT_ONCE(
             "lock/ReservationCommands", "clockMillis + reservedMillis)", "clockMillis + 1)"),
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import javax.tools.FileObject;
@@ -25,7 +27,8 @@ import javax.tools.ToolProvider;
  * sabotage needs no switch in the product.
  *
  * @param file from the package of the server on, or from "client/" on; without its ending
- * @param replacements what stands there once, what stands in its place, and so on
+ * @param replacements pairs of a text and its replacement. Each text must occur exactly once,
+ *     ignoring whitespace
  */
 public record SourceChange(String file, List<String> replacements) {
     /** Seen from the sources of the server. */
@@ -49,8 +52,7 @@ public record SourceChange(String file, List<String> replacements) {
      *     does not compile
      */
     public Map<String, byte[]> compiled(Path sources) throws IOException {
-        String folder = file.startsWith("client/") ? CLIENT_FOLDER : "io/raftlock/server/";
-        Path path = sources.resolve(folder + file + ".java");
+        Source source = new Source(path(sources).toUri(), patched(sources));
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         Map<String, ByteArrayOutputStream> classes = new HashMap<>();
         StringWriter messages = new StringWriter();
@@ -63,9 +65,7 @@ public record SourceChange(String file, List<String> replacements) {
                                     null,
                                     List.of("-proc:none", "-nowarn", "--release", "17"),
                                     null,
-                                    List.of(
-                                            new Source(
-                                                    path.toUri(), applied(Files.readString(path)))))
+                                    List.of(source))
                             .call();
             if (!isGood) {
                 throw new IllegalStateException(messages.toString());
@@ -76,18 +76,42 @@ public record SourceChange(String file, List<String> replacements) {
                         Collectors.toMap(Map.Entry::getKey, each -> each.getValue().toByteArray()));
     }
 
-    private String applied(String source) {
+    /**
+     * Returns the text of the changed file.
+     *
+     * @param sources folder of the server's sources
+     * @throws IllegalStateException if a text to replace does not occur exactly once
+     */
+    public String patched(Path sources) throws IOException {
+        return applyTo(Files.readString(path(sources)));
+    }
+
+    private Path path(Path sources) {
+        String folder = file.startsWith("client/") ? CLIENT_FOLDER : "io/raftlock/server/";
+        return sources.resolve(folder + file + ".java");
+    }
+
+    String applyTo(String source) {
         String changed = source;
         for (int at = 0; at < replacements.size(); at += 2) {
-            String place = replacements.get(at);
-            int found = changed.indexOf(place);
-            if (found < 0 || changed.indexOf(place, found + 1) >= 0) {
+            Matcher matcher = ignoringWhitespace(replacements.get(at)).matcher(changed);
+            long matches = matcher.results().count();
+            if (matches != 1) {
                 throw new IllegalStateException(
-                        "\"%s\" does not stand once in %s".formatted(place, file));
+                        "\"%s\" occurs %d times in %s.java: update the planted bug so that it matches once"
+                                .formatted(replacements.get(at), matches, file));
             }
-            changed = changed.replace(place, replacements.get(at + 1));
+            changed = matcher.replaceFirst(Matcher.quoteReplacement(replacements.get(at + 1)));
         }
         return changed;
+    }
+
+    private static Pattern ignoringWhitespace(String text) {
+        return Pattern.compile(
+                text.codePoints()
+                        .filter(each -> !Character.isWhitespace(each))
+                        .mapToObj(each -> Pattern.quote(Character.toString(each)))
+                        .collect(Collectors.joining("\\s*")));
     }
 
     private static final class Source extends SimpleJavaFileObject {

@@ -17,7 +17,7 @@ import java.util.Optional;
 class PlantedKindBugsTest {
     private static final int RUNS = 100;
 
-    private enum Bug {
+    enum Bug {
         A_SET_IS_GRANTED_THOUGH_ONE_OF_ITS_LOCKS_IS_TAKEN(
                 "lock/Locks", "!isNextElsewhere(next, now.name())", "false"),
         A_SET_IS_OVERTAKEN_ON_ITS_FREE_LOCKS("lock/Lock", "(waiterCount() == 0 ||", "(true ||"),
@@ -45,6 +45,10 @@ class PlantedKindBugsTest {
 
         Bug(String file, String before, String after) {
             change = new SourceChange(file, before, after);
+        }
+
+        SourceChange change() {
+            return change;
         }
     }
 

@@ -32,7 +32,7 @@ class PlantedRuleBugsTest {
         }
     }
 
-    private enum Bug {
+    enum Bug {
         AN_EVICTED_LATCH_CLOSES_IN_A_SNAPSHOT(
                 Check.EQUIVALENCE,
                 "lock/Locks",
@@ -72,13 +72,16 @@ class PlantedRuleBugsTest {
             this.before = before;
             this.after = after;
         }
+
+        SourceChange change() {
+            return new SourceChange(file, before, after);
+        }
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
     void aPlantedBugIsFound(Bug bug) throws Exception {
-        MutatedServer server =
-                MutatedServer.with(List.of(new SourceChange(bug.file, bug.before, bug.after)));
+        MutatedServer server = MutatedServer.with(List.of(bug.change()));
         List<String> found = new ArrayList<>();
         for (int seed = 1; seed <= RUNS && found.size() < FINDS; seed++) {
             server.run(bug.check.test, bug.check.method, seed).ifPresent(found::add);
