@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import picocli.CommandLine;
@@ -24,6 +25,13 @@ final class CapturedProgram {
     /** Never that of the machine, which may name a real cluster. */
     private final Map<String, String> environment =
             new HashMap<>(Map.of(NodeSource.FOLDER_VARIABLE, "target/no-configuration"));
+
+    /** Returns the program with the cluster's endpoints and admin secret in its environment. */
+    static CapturedProgram operating(LocalCluster cluster) {
+        return new CapturedProgram()
+                .with("RAFT_LOCK_ENDPOINTS", String.join(",", cluster.endpoints()))
+                .with("RAFT_LOCK_ADMIN_SECRET", LocalCluster.ADMIN_SECRET);
+    }
 
     CapturedProgram with(String variable, Object value) {
         environment.put(variable, value.toString());

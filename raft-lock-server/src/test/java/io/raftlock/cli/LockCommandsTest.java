@@ -8,6 +8,7 @@ import io.raftlock.client.LossReason;
 import io.raftlock.client.QueuePosition;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -30,20 +31,14 @@ import java.util.stream.IntStream;
 
 /** The commands that show and free locks, against three real nodes. */
 class LockCommandsTest {
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
 
     private final RaftLockClient billing = nodes.client("billing");
     private final RaftLockClient stock = nodes.client("stock\u001b[2J");
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        nodes =
-                new LocalNodes(
-                        folder,
-                        List.of(
-                                TestPorts.unusedAddress(),
-                                TestPorts.unusedAddress(),
-                                TestPorts.unusedAddress()));
+        nodes = LocalCluster.in(folder).nodes(3).start();
     }
 
     @AfterAll
@@ -58,7 +53,7 @@ class LockCommandsTest {
     }
 
     private static CapturedProgram run(int exitCode, String typed) {
-        CapturedProgram program = nodes.operator();
+        CapturedProgram program = CapturedProgram.operating(nodes);
         assertThat(program.run(typed.split(" "))).as(program::err).isEqualTo(exitCode);
         return program;
     }
@@ -124,7 +119,7 @@ class LockCommandsTest {
         CompletableFuture<LockGrant> next = queue(stock, "hung");
         assertThat(run(2, "release hung").err()).contains("billing", "add --force");
         assertThat(
-                        nodes.operator()
+                        CapturedProgram.operating(nodes)
                                 .with("RAFT_LOCK_ADMIN_SECRET", "mistyped")
                                 .run("release", "hung", "--force"))
                 .isEqualTo(2);
@@ -287,7 +282,7 @@ class LockCommandsTest {
     @Test
     void aWatchFollowsALockThroughLeadershipTransfers() throws IOException {
         LockGrant held = billing.lock("seen").acquire();
-        CapturedProgram watch = nodes.operator();
+        CapturedProgram watch = CapturedProgram.operating(nodes);
         CompletableFuture<Integer> ended = watch.start("watch", "seen", "--until-free");
         Await.until("the first line", Patience.LONG, () -> watch.out().contains("billing"));
 

@@ -2,6 +2,8 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.LocalCluster;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,9 +13,9 @@ import java.util.List;
 class MistakeWarningsTest {
     @Test
     void rightsAndQuotasThatMatchNothingAreSetWithAWarning(@TempDir Path folder) throws Exception {
-        try (LocalNodes node = new LocalNodes(folder, List.of(TestPorts.unusedAddress()))) {
+        try (LocalCluster node = LocalCluster.in(folder).start()) {
             assertThat(warnings(node, "quotas set locks 5 --client anybody")).isEmpty();
-            assertThat(node.operator().run("users", "add", "billing")).isZero();
+            assertThat(CapturedProgram.operating(node).run("users", "add", "billing")).isZero();
             assertThat(warnings(node, "quotas set locks 5 --client billing")).isEmpty();
             assertThat(warnings(node, "quotas set locks 5 --client biling"))
                     .contains("no user \"biling\"");
@@ -30,8 +32,8 @@ class MistakeWarningsTest {
         }
     }
 
-    private static String warnings(LocalNodes node, String command) {
-        CapturedProgram program = node.operator();
+    private static String warnings(LocalCluster node, String command) {
+        CapturedProgram program = CapturedProgram.operating(node);
         assertThat(program.run(command.split(" ", -1))).as(program.err()).isZero();
         return program.err();
     }

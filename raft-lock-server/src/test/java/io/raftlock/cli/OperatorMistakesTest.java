@@ -2,6 +2,8 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.Effort;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,7 @@ class OperatorMistakesTest {
     /** A sequence mostly waits, for elections and grace periods. */
     private static final int AT_ONCE = Integer.getInteger("mistakes.parallel", 6);
 
-    private static final int SEQUENCES = Integer.getInteger("mistakes.sequences", 6);
+    private static final int SEQUENCES = Integer.getInteger("mistakes.sequences", Effort.scale(6));
     private static final long FIRST_SEED = Long.getLong("mistakes.seed", 1);
 
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();

@@ -7,6 +7,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -19,20 +20,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Real commands under locks of a real node. */
 class RunCommandTest {
     @TempDir private static Path folder;
-    private static LocalNodes node;
+    private static LocalCluster node;
     private static RaftLockClient other;
 
-    private final CapturedProgram program = node.operator();
+    private final CapturedProgram program = CapturedProgram.operating(node);
 
     @BeforeAll
     static void start() throws Exception {
-        node = new LocalNodes(folder, List.of(TestPorts.unusedAddress()));
+        node = LocalCluster.in(folder).start();
         other = node.client("other");
     }
 
@@ -114,7 +114,8 @@ class RunCommandTest {
             awaitWaiter("ended");
             SessionId waiter =
                     other.details("ended").orElseThrow().waiters().get(0).session().orElseThrow();
-            assertThat(node.operator().run("end-session", waiter.toString())).isZero();
+            assertThat(CapturedProgram.operating(node).run("end-session", waiter.toString()))
+                    .isZero();
             assertThat(run.join()).isEqualTo(69);
             assertThat(folder.resolve("ended")).doesNotExist();
         }
@@ -142,7 +143,7 @@ class RunCommandTest {
                         "trap 'sleep 0.5; echo tidy > $0; exit 0' TERM; sleep 600 & echo up > $0; wait");
         awaitFile("asked");
         assertThat(
-                        node.operator()
+                        CapturedProgram.operating(node)
                                 .run(
                                         "release",
                                         "asked",
@@ -163,7 +164,8 @@ class RunCommandTest {
         String pid = awaitFile("deaf");
         CompletableFuture<Boolean> overlap =
                 other.lock("deaf").acquireAsync().thenApply(grant -> runs(pid));
-        assertThat(node.operator().run("release", "deaf", "--force", "--grace=1s")).isZero();
+        assertThat(CapturedProgram.operating(node).run("release", "deaf", "--force", "--grace=1s"))
+                .isZero();
         assertThat(overlap.join()).isFalse();
         assertThat(run.join()).isEqualTo(76);
     }
@@ -172,7 +174,8 @@ class RunCommandTest {
     void inputOutputAndSignalsBelongToTheCommand() throws Exception {
         String script =
                 "cat; trap 'echo usr1' USR1; trap 'exit 9' TERM; while :; do sleep 600 & wait; done";
-        try (RunProcess run = new RunProcess(folder, node.endpoints(), "signals", "1m", script)) {
+        try (RunProcess run =
+                new RunProcess(folder, node.clientAddress(0), "signals", "1m", script)) {
             run.process.outputWriter().append("typed\n").close();
             run.awaitSleeps(1);
             assertThat(run.process.inputReader().readLine()).isEqualTo("typed");
@@ -189,7 +192,8 @@ class RunCommandTest {
     void aSignalEndsTheWaitAndLeavesTheQueue() throws Exception {
         try (LockGrant held = other.lock("queue").acquire();
                 RunProcess run =
-                        new RunProcess(folder, node.endpoints(), held.lockName(), "1m", "true")) {
+                        new RunProcess(
+                                folder, node.clientAddress(0), held.lockName(), "1m", "true")) {
             awaitWaiter("queue");
             Programs.signal(run.process.pid(), "TERM");
             assertThat(run.exitCode()).isEqualTo(143);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.server.Effort;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  * them.
  */
 class RunFaultsTest {
-    private static final int ROUNDS = Integer.getInteger("run.rounds", 1);
+    private static final int ROUNDS = Integer.getInteger("run.rounds", Effort.scale(1));
     private static final int ROUNDS_AT_ONCE = 16;
 
     /** The first ignores SIGTERM, so only the last deadline ends it. */
@@ -60,11 +62,10 @@ class RunFaultsTest {
         ExecutorService threads = Executors.newFixedThreadPool(ROUNDS_AT_ONCE);
         // Clients learn the advertised address, which must not be a way around their cable.
         try (Cable advertised = new Cable(port);
-                LocalNodes node =
-                        new LocalNodes(
-                                folder,
-                                List.of("127.0.0.1:" + port),
-                                List.of(advertised.address()));
+                LocalCluster node =
+                        LocalCluster.in(folder)
+                                .behindProxy(0, "127.0.0.1:" + port, advertised.address())
+                                .start();
                 RaftLockClient next = node.client("next")) {
             advertised.cut();
             Map<Fault, List<Future<Round>>> rounds = new EnumMap<>(Fault.class);

@@ -89,7 +89,9 @@ class TwoClustersTest {
 
     @Test
     void restoreByRootLeavesTheDataToTheService() throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"));
+        assumeTrue(
+                System.getProperty("user.name").equals("root"),
+                "needs root to change the owner of a directory");
         machines.configured().forEach(Machine::wipe);
         Files.setOwner(
                 n1.data.getParent(),

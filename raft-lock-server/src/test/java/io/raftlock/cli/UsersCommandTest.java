@@ -7,6 +7,7 @@ import io.raftlock.client.Credentials;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.server.LocalCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,13 +26,13 @@ class UsersCommandTest {
     private CapturedProgram program = new CapturedProgram();
     private String address;
     private Path config;
-    private LocalNodes node;
+    private LocalCluster node;
 
     @BeforeEach
     void startNode() throws Exception {
-        address = TestPorts.unusedAddress();
-        node = new LocalNodes(folder, List.of(address));
-        config = folder.resolve("n1.yaml");
+        node = LocalCluster.in(folder).start();
+        address = node.clientAddress(0);
+        config = node.configFile(0);
     }
 
     @AfterEach

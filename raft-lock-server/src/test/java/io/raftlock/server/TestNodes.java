@@ -2,6 +2,7 @@ package io.raftlock.server;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.raft.FatalHandler;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -11,15 +12,20 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts real nodes in this process from their configuration files. */
 public final class TestNodes {
+    private static final FatalHandler THROWING =
+            (what, cause) -> {
+                throw new AssertionError(what, cause);
+            };
+
     private TestNodes() {}
 
     public static RaftLockServer start(Path config) {
+        return start(config, THROWING);
+    }
+
+    private static RaftLockServer start(Path config, FatalHandler handler) {
         try {
-            return RaftLockServer.start(
-                    ConfigLoader.of(config).node(),
-                    (what, cause) -> {
-                        throw new AssertionError(what, cause);
-                    });
+            return RaftLockServer.start(ConfigLoader.of(config).node(), handler);
         } catch (Exception cannotStart) {
             throw new AssertionError(cannotStart);
         }
@@ -27,10 +33,17 @@ public final class TestNodes {
 
     /** Starts the nodes of a new cluster, each of which waits for the others. */
     public static List<RaftLockServer> startTogether(List<Path> configs) {
+        return startTogether(configs, THROWING);
+    }
+
+    static List<RaftLockServer> startTogether(List<Path> configs, FatalHandler handler) {
         Executor threads = task -> new Thread(task).start();
         List<CompletableFuture<RaftLockServer>> starts =
                 configs.stream()
-                        .map(config -> CompletableFuture.supplyAsync(() -> start(config), threads))
+                        .map(
+                                config ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> start(config, handler), threads))
                         .toList();
         return starts.stream()
                 .map(start -> start.orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join())

@@ -18,6 +18,7 @@ import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
 import io.raftlock.server.tls.TrialAuthority;
@@ -51,7 +52,7 @@ class ApiAccessTest {
 
     @TempDir private static Path folder;
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
@@ -60,10 +61,10 @@ class ApiAccessTest {
         Files.writeString(folder.resolve("node.pem"), TrialAuthority.certificatePem(node));
         Files.writeString(folder.resolve("node.key"), TrialAuthority.keyPem(node));
         cluster =
-                new ApiCluster(
-                        folder,
-                        3,
-                        "tls: {certificate: node.pem, key: node.key, authority: ca.pem}\n");
+                LocalCluster.in(folder)
+                        .nodes(3)
+                        .settings("tls: {certificate: node.pem, key: node.key, authority: ca.pem}")
+                        .start();
         // The first user administers. A follower that showed its certificate would be that one.
         change(new UserChange.Add("node", ""));
     }
@@ -100,7 +101,7 @@ class ApiAccessTest {
     }
 
     private static void change(UserChange change) {
-        administer(new Request.ChangeUser(ApiCluster.ADMIN_SECRET, change));
+        administer(new Request.ChangeUser(LocalCluster.ADMIN_SECRET, change));
     }
 
     private static Http newUser(int node, String name, Right.Action action) throws IOException {
@@ -153,7 +154,7 @@ class ApiAccessTest {
         Http user = newUser(node(role), role, Right.Action.ACQUIRE);
         administer(
                 new Request.SetQuota(
-                        ApiCluster.ADMIN_SECRET,
+                        LocalCluster.ADMIN_SECRET,
                         new Quota(Quota.Scope.CLIENT, role, Quota.Resource.LOCKS, 1)));
         String session = user.open();
         Http.Answer grant = user.acquire(session, 1, "orders/1");

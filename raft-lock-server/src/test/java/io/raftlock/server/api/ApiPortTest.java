@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 import io.raftlock.server.gateway.Follower;
 import io.raftlock.server.gateway.GatewayNode;
@@ -42,7 +43,7 @@ class ApiPortTest {
     private static final int CONNECTIONS = 12;
     private static final String JSON = "Content-Type: application/json\r\n";
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
     private static Http http;
     private static String session;
 
@@ -51,11 +52,11 @@ class ApiPortTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         cluster =
-                new ApiCluster(
-                        folder,
-                        1,
-                        "api-hosts: [locks.test]\nlimits: {connections: %d}\n"
-                                .formatted(CONNECTIONS));
+                LocalCluster.in(folder)
+                        .settings(
+                                "api-hosts: [locks.test]",
+                                "limits: {connections: %d}".formatted(CONNECTIONS))
+                        .start();
         http = Http.at(cluster.url(0));
         session = http.open();
     }

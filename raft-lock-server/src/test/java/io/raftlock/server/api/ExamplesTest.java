@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -28,11 +29,11 @@ import java.util.regex.Pattern;
 class ExamplesTest {
     private static final Path ROOT = Path.of("..");
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = new ApiCluster(folder, 1, "");
+        cluster = LocalCluster.in(folder).start();
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import java.net.URI;
@@ -67,7 +68,7 @@ record Http(HttpClient client, String url, String authorization) {
     }
 
     Http withAdminSecret() {
-        return new Http(client, url, "Bearer " + ApiCluster.ADMIN_SECRET);
+        return new Http(client, url, "Bearer " + LocalCluster.ADMIN_SECRET);
     }
 
     static JsonNode json(Object... fields) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 import io.raftlock.server.api.Http.Answer;
 
@@ -28,7 +29,7 @@ import java.util.stream.IntStream;
 class HttpApiTest {
     private static final int LONG_WAIT = 60_000;
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
 
     private final Http leader = Http.at(cluster.url(cluster.leader()));
     private final Http follower = Http.at(cluster.url(cluster.follower(1)));
@@ -38,7 +39,7 @@ class HttpApiTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = new ApiCluster(folder, 3, "");
+        cluster = LocalCluster.in(folder).nodes(3).start();
     }
 
     @AfterEach

@@ -3,6 +3,7 @@ package io.raftlock.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -27,13 +28,13 @@ class HttpRulesTest {
     private static final String OPEN =
             "POST /v1/open-session HTTP/1.1~Host: localhost~Content-Type: application/json~";
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
     private static InetSocketAddress api;
     private static List<InetSocketAddress> ports;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = new ApiCluster(folder, 1, "");
+        cluster = LocalCluster.in(folder).start();
         api = cluster.config(0).apiAddress().orElseThrow().resolve();
         ports = List.of(api, cluster.config(0).adminAddress().orElseThrow().resolve());
         Http.at(cluster.url(0)).open();
@@ -159,7 +160,7 @@ class HttpRulesTest {
 
     @Test
     void aNodeWithoutALeaderIsNotHealthy(@TempDir Path folder) throws Exception {
-        try (ApiCluster pair = new ApiCluster(folder, 2, "")) {
+        try (LocalCluster pair = LocalCluster.in(folder).nodes(2).start()) {
             int leader = pair.leader();
             InetSocketAddress port = pair.config(1 - leader).apiAddress().orElseThrow().resolve();
             awaitHealth(port, "HTTP/1.1 200");

@@ -6,6 +6,7 @@ import io.raftlock.client.FencingToken;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.Meters;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 import io.raftlock.server.api.Http.Answer;
 
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 class HttpWaitsTest {
     private static final int LONG_WAIT = 300_000;
 
-    private static ApiCluster cluster;
+    private static LocalCluster cluster;
 
     private final Http leader = Http.at(cluster.url(cluster.leader()));
     private final Http follower = Http.at(cluster.url(cluster.follower(1)));
@@ -40,7 +41,7 @@ class HttpWaitsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = new ApiCluster(folder, 3, "");
+        cluster = LocalCluster.in(folder).nodes(3).start();
     }
 
     @AfterAll

@@ -22,10 +22,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 class BackupsTest {
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -93,34 +93,30 @@ class BackupsTest {
     }
 
     @Test
-    void fewBackupsAreReadAtOnceAndIdleOnesAreForgotten() throws Exception {
+    void fewBackupsAreReadAtOnce() {
         fillSeveralParts();
-        try (Backups backups = backups(0, Duration.ofSeconds(3))) {
-            List<Long> begun = new ArrayList<>();
-            Response last = ask(backups, 0, 0);
-            while (last instanceof Response.BackupPart part) {
-                begun.add(part.backup());
-                last = ask(backups, 0, 0);
-            }
-            assertThat(begun).hasSizeLessThanOrEqualTo(Backups.MAX_OPEN).doesNotHaveDuplicates();
-            assertThat(((Response.Refused) last).code()).isEqualTo(ErrorCode.BUSY);
+        try (Backups backups = backups(0, LONG)) {
+            List<Long> begun =
+                    Stream.generate(() -> begin(backups)).limit(Backups.MAX_OPEN).toList();
+
+            assertThat(begun).doesNotHaveDuplicates();
+            assertThat(((Response.Refused) ask(backups, 0, 0)).code()).isEqualTo(ErrorCode.BUSY);
             assertThat(spool).isEmptyDirectory();
-            TestGroup.await(
-                    () ->
-                            ask(backups, begun.get(0), 0) instanceof Response.Refused
-                                    || isIdleFor(3_100),
-                    "the first is forgotten");
-            assertThat(ask(backups, 0, 0)).isInstanceOf(Response.BackupPart.class);
         }
     }
 
-    private static boolean isIdleFor(long millis) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+    @Test
+    void idleBackupsAreForgottenAndMakeRoom() {
+        fillSeveralParts();
+        try (Backups backups = backups(0, Duration.ZERO)) {
+            for (int count = 0; count <= Backups.MAX_OPEN; count++) {
+                assertThat(ask(backups, begin(backups), 0)).isInstanceOf(Response.Refused.class);
+            }
         }
-        return false;
+    }
+
+    private static long begin(Backups backups) {
+        return ((Response.BackupPart) ask(backups, 0, 0)).backup();
     }
 
     @Test

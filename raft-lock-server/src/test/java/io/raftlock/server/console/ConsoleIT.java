@@ -1,5 +1,7 @@
 package io.raftlock.server.console;
 
+import static io.raftlock.server.LocalCluster.id;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.AcquireOptions;
@@ -51,13 +53,13 @@ class ConsoleIT {
     @BeforeAll
     static void start() throws Exception {
         browser = new Browser(folder);
-        cluster = new LocalCluster(folder);
+        cluster = LocalCluster.in(folder).nodes(3).start();
     }
 
     @BeforeEach
     void openAtAFollower() {
         browser.resize(DESK, 900);
-        open(cluster.follower());
+        open(cluster.follower(1));
     }
 
     @AfterEach
@@ -66,9 +68,9 @@ class ConsoleIT {
         assertThat(browser.problems()).isEmpty();
     }
 
-    private static void open(String node) {
-        browser.open(cluster.apiUrl(node));
-        browser.await("footer", "node " + node);
+    private static void open(int node) {
+        browser.open(cluster.url(node));
+        browser.await("footer", "node " + id(node));
     }
 
     private static void signIn(String user, String secret) {
@@ -329,7 +331,7 @@ class ConsoleIT {
         LockGrant hung = cluster.client("export").lock("ledger").acquire();
         try (Nginx proxy =
                 Nginx.asDocumented(
-                        prefix, new LoopbackPorts().next(), cluster.apiUrl(cluster.follower()))) {
+                        prefix, new LoopbackPorts().next(), cluster.url(cluster.follower(1)))) {
             browser.open(proxy.url() + "/");
             browser.await("footer", "node n");
             signIn("", LocalCluster.ADMIN_SECRET);
@@ -337,7 +339,7 @@ class ConsoleIT {
             browser.click(ACTION);
             browser.type("it hangs", Keys.ENTER);
             assertThat(hung.releaseRequested()).succeedsWithin(Patience.LONG);
-            open(cluster.follower());
+            open(cluster.follower(1));
         }
     }
 
@@ -430,23 +432,25 @@ class ConsoleIT {
     @Test
     @Order(Order.DEFAULT + 2)
     void theOverviewTellsOfEachFailure() {
-        String leader = cluster.leader();
-        String follower = cluster.follower();
+        int leader = cluster.leader();
+        int follower = cluster.follower(1);
         open(leader);
-        browser.await("#health", leader + " leads", "All voters are reachable");
-        cluster.stop(follower);
-        browser.await("#health", "cannot reach " + follower, "One more failure");
-        browser.await("tr[data-key=" + follower + "]", "Unreachable");
-        String other = cluster.follower();
+        browser.await("#health", id(leader) + " leads", "All voters are reachable");
+        cluster.abort(follower);
+        browser.await("#health", "cannot reach " + id(follower), "One more failure");
+        browser.await("tr[data-key=" + id(follower) + "]", "Unreachable");
+        int other = cluster.follower(1);
         open(other);
         browser.await(
-                "#health", other + " cannot reach " + follower, "tolerance is 0 instead of 1");
-        browser.await("tr[data-key=" + follower + "]", "Unreachable");
+                "#health",
+                id(other) + " cannot reach " + id(follower),
+                "tolerance is 0 instead of 1");
+        browser.await("tr[data-key=" + id(follower) + "]", "Unreachable");
         browser.await(".tiles", "Failure tolerance0 of 1");
         open(leader);
-        cluster.stop(other);
+        cluster.abort(other);
         browser.await("#health", "knows of no leader");
-        cluster.stop(leader);
+        cluster.abort(leader);
         browser.await("#health", "This node does not answer");
     }
 }

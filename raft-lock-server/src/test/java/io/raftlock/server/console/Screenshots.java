@@ -31,7 +31,8 @@ class Screenshots {
     void ofAClusterInWhichAJobHangs(@TempDir Path folder) throws Exception {
         Files.createDirectories(IMAGES);
         try (Browser browser = new Browser(folder);
-                LocalCluster cluster = new LocalCluster(folder, "cluster: shop")) {
+                LocalCluster cluster =
+                        LocalCluster.in(folder).nodes(3).settings("cluster: shop").start()) {
             hang(cluster);
             RaftLockClient client = cluster.client("carts");
             ExecutorService callers = Executors.newCachedThreadPool();
@@ -39,7 +40,7 @@ class Screenshots {
                     .forEach(seed -> callers.execute(() -> work(client, new Random(seed))));
             try {
                 Thread.sleep(LOAD.toMillis());
-                browser.open(cluster.apiUrl(cluster.leader()));
+                browser.open(cluster.url(cluster.leader()));
                 capture(browser);
                 browser.type(Keys.ESCAPE);
                 deadlock(cluster);

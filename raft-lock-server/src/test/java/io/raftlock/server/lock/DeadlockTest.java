@@ -11,6 +11,7 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.Effort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -166,7 +167,7 @@ class DeadlockTest {
     @Test
     void acquiresInOneOrderNeverRaiseAnAlarm() {
         Random chance = new Random(24);
-        for (int run = 0; run < 100_000; run++) {
+        for (int run = 0; run < Effort.scale(100_000); run++) {
             begin();
             int[] next = new int[4];
             for (int step = 0; step < 12; step++) {

@@ -1,5 +1,7 @@
 package io.raftlock.server.metrics;
 
+import static io.raftlock.server.LocalCluster.id;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -48,8 +50,10 @@ class MonitoringTest {
     @BeforeAll
     static void start() throws Exception {
         cluster =
-                new LocalCluster(
-                        folder, "snapshot: {interval: 1s, margin: 1}", "session: {min-ttl: 1s}");
+                LocalCluster.in(folder)
+                        .nodes(3)
+                        .settings("snapshot: {interval: 1s, margin: 1}", "session: {min-ttl: 1s}")
+                        .start();
     }
 
     @AfterEach
@@ -66,7 +70,7 @@ class MonitoringTest {
                                 .filter(text -> text.contains("raftlock_peer_reachable")));
     }
 
-    private static double of(String node, String metric) {
+    private static double of(int node, String metric) {
         return Await.value(
                         "the node answers",
                         Patience.LONG,
@@ -185,7 +189,7 @@ class MonitoringTest {
         assertThat(sum("acquire_seconds_sum") - waited).isBetween(0.49, seconds);
         assertThat(sum("hold_seconds_sum") - held).isBetween(0.49, seconds);
         assertThat(sum("commit_seconds_sum")).isPositive();
-        assertThat(of(cluster.follower(), "log_sync_seconds_sum")).isPositive();
+        assertThat(of(cluster.follower(1), "log_sync_seconds_sum")).isPositive();
     }
 
     @Test
@@ -204,13 +208,13 @@ class MonitoringTest {
 
     @Test
     void aLostLeaderShowsAsAnElectionAndAnUnreachablePeer() throws IOException {
-        String lost = cluster.leader();
-        String survivor = cluster.follower();
-        String reachable = "peer_reachable{peer=\"" + lost + "\"}";
+        int lost = cluster.leader();
+        int survivor = cluster.follower(1);
+        String reachable = "peer_reachable{peer=\"" + id(lost) + "\"}";
         Await.until(
                 "there is a snapshot", Patience.LONG, () -> of(lost, "snapshot_age_seconds") >= 0);
         double elections = of(survivor, "elections_total");
-        cluster.stop(lost);
+        cluster.abort(lost);
         awaitAtLeader(reachable, 0);
         awaitSum("has_leader", 2);
         assertThat(of(survivor, "elections_total")).isGreaterThan(elections);
@@ -218,10 +222,10 @@ class MonitoringTest {
         awaitSum("configured_failure_tolerance", 2);
         awaitSum("voters", 6);
         awaitSum("awaited_members", 0);
-        String warning = "failure tolerance is 0 instead of 1 (" + lost + " is unreachable)";
-        for (String node : cluster.running()) {
+        String warning = "failure tolerance is 0 instead of 1 (" + id(lost) + " is unreachable)";
+        for (int node : cluster.running()) {
             Await.until(
-                    node + " serves, and says that it is degraded",
+                    id(node) + " serves, and says that it is degraded",
                     Patience.LONG,
                     () ->
                             AdminPage.read(cluster.adminAddress(node), "/health")
@@ -231,16 +235,16 @@ class MonitoringTest {
                     new ObjectMapper()
                             .readTree(
                                     AdminPage.read(
-                                                    URI.create(cluster.apiUrl(node)).getAuthority(),
+                                                    URI.create(cluster.url(node)).getAuthority(),
                                                     "/v1/cluster")
                                             .orElseThrow());
             assertThat(json.get("members"))
-                    .filteredOn(member -> member.get("id").asText().equals(lost))
+                    .filteredOn(member -> member.get("id").asText().equals(id(lost)))
                     .singleElement()
                     .matches(member -> !member.get("reachable").asBoolean(true));
             assertThat(scrape()).contains("cluster_id=\"" + json.get("clusterId").asText() + "\"");
         }
-        cluster.start();
+        cluster.heal();
         awaitSum("failure_tolerance", 3);
         awaitAtLeader(reachable, 1);
         assertThat(of(lost, "snapshot_age_seconds")).isBetween(0.0, 3600.0);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.Test;
@@ -37,10 +38,12 @@ class AgainstRedisTest {
                         .directory(folder.toFile())
                         .redirectOutput(folder.resolve("redis.log").toFile())
                         .start();
-        try (RedisCluster cluster =
-                        new RedisCluster(
-                                folder, 1, "redis: {max-ttl: 24h, allow-no-expiry: true}");
-                RespClient ours = cluster.connect(0);
+        try (LocalCluster cluster =
+                        LocalCluster.in(folder)
+                                .withRedisPort()
+                                .settings("redis: {max-ttl: 24h, allow-no-expiry: true}")
+                                .start();
+                RespClient ours = RespClient.to(cluster, 0);
                 RespClient theirs =
                         Await.value("Redis listens", Patience.LONG, () -> connect(port))) {
             RandomCommands commands = new RandomCommands(Long.getLong("redis.seed", 1));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterEach;
@@ -20,11 +21,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 class RedisFailoverTest {
-    private RedisCluster cluster;
+    private LocalCluster cluster;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        cluster = new RedisCluster(folder, 3, "");
+        cluster = LocalCluster.in(folder).nodes(3).withRedisPort().start();
     }
 
     @AfterEach
@@ -35,9 +36,9 @@ class RedisFailoverTest {
     @Test
     void keysWaitsAndCommandsInFlightSurviveTheLeader() throws IOException {
         int follower = cluster.follower(1);
-        try (RespClient redis = cluster.connect(follower);
-                RespClient waiter = cluster.connect(follower);
-                RaftLockClient java = cluster.javaClient()) {
+        try (RespClient redis = RespClient.to(cluster, follower);
+                RespClient waiter = RespClient.to(cluster, follower);
+                RaftLockClient java = cluster.client("java")) {
             assertThat(redis.run("SET held v NX PX 600000")).isEqualTo("+OK");
             long token = (Long) redis.run("RAFTLOCK.TOKEN held v");
             waiter.send("RAFTLOCK.ACQUIRE held next 600000 600000");
@@ -64,9 +65,9 @@ class RedisFailoverTest {
     @ValueSource(booleans = {true, false})
     void aNodeThatStopsTakesItsWaitsOutOfTheQueue(boolean isLeader) throws IOException {
         int stopping = isLeader ? cluster.leader() : cluster.follower(1);
-        try (RespClient holder = cluster.connect(cluster.follower(2));
-                RespClient waiter = cluster.connect(stopping);
-                RaftLockClient java = cluster.javaClient()) {
+        try (RespClient holder = RespClient.to(cluster, cluster.follower(2));
+                RespClient waiter = RespClient.to(cluster, stopping);
+                RaftLockClient java = cluster.client("java")) {
             assertThat(holder.run("SET job v NX PX 600000")).isEqualTo("+OK");
             waiter.send("RAFTLOCK.ACQUIRE job next 600000 600000");
             Await.until(
@@ -86,10 +87,10 @@ class RedisFailoverTest {
     @Test
     void withoutAMajorityNoReplyIsAGuess() throws IOException {
         int leader = cluster.leader();
-        try (RespClient unsure = cluster.connect(leader);
-                RespClient late = cluster.connect(leader);
-                RaftLockClient java = cluster.javaClient()) {
-            RespClient waiter = cluster.connect(leader);
+        try (RespClient unsure = RespClient.to(cluster, leader);
+                RespClient late = RespClient.to(cluster, leader);
+                RaftLockClient java = cluster.client("java")) {
+            RespClient waiter = RespClient.to(cluster, leader);
             assertThat(unsure.run("SET a v NX PX 600000")).isEqualTo("+OK");
             assertThat(waiter.run("SET c v NX PX 600000")).isEqualTo("+OK");
             waiter.send("RAFTLOCK.ACQUIRE c next 600000 600000");

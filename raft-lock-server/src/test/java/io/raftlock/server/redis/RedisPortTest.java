@@ -10,6 +10,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TokenStatus;
 import io.raftlock.harness.host.Await;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterAll;
@@ -33,15 +34,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** The port of a follower, beside Java clients. */
 class RedisPortTest {
-    private static RedisCluster cluster;
+    private static LocalCluster cluster;
     private static RaftLockClient java;
 
     private RespClient redis;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        cluster = new RedisCluster(folder, 3, "");
-        java = cluster.javaClient();
+        cluster = LocalCluster.in(folder).nodes(3).withRedisPort().start();
+        java = cluster.client("java");
     }
 
     @AfterAll
@@ -52,7 +53,7 @@ class RedisPortTest {
 
     @BeforeEach
     void connect() throws IOException {
-        redis = cluster.connect(cluster.follower(1));
+        redis = RespClient.to(cluster, cluster.follower(1));
     }
 
     @AfterEach
@@ -111,13 +112,13 @@ class RedisPortTest {
         LockGrant held = java.lock("fair").acquire();
         assertThat(redis.run("RAFTLOCK.ACQUIRE fair v 9000 100")).isEqualTo("nil");
         awaitWaiters("fair", 0);
-        try (RespClient gone = cluster.connect(cluster.follower(2))) {
+        try (RespClient gone = RespClient.to(cluster, cluster.follower(2))) {
             gone.send("RAFTLOCK.ACQUIRE fair gone 9000 600000");
             awaitWaiters("fair", 1);
         }
         awaitWaiters("fair", 0);
 
-        try (RespClient second = cluster.connect(cluster.leader())) {
+        try (RespClient second = RespClient.to(cluster, cluster.leader())) {
             redis.send("RAFTLOCK.ACQUIRE fair first 600000 600000");
             awaitWaiters("fair", 1);
             second.send("RAFTLOCK.ACQUIRE fair second 600000 600000");
@@ -162,7 +163,7 @@ class RedisPortTest {
     @Test
     void commandsThatHaveArrivedRunAlthoughTheClientHasGone() throws IOException {
         assertThat(redis.run("SET exit v NX PX 600000")).isEqualTo("+OK");
-        try (RespClient leaving = cluster.connect(cluster.follower(2))) {
+        try (RespClient leaving = RespClient.to(cluster, cluster.follower(2))) {
             leaving.send(List.of("PEXPIRE", "exit", "600000"));
             leaving.send("DELEX exit IFEQ v");
         }
@@ -171,7 +172,7 @@ class RedisPortTest {
 
     @Test
     void aClientThatHasClosedItsOutputGetsItsReplies() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.redisPort(0));
                 RespClient once = new RespClient(socket)) {
             once.send("EXISTS none");
             socket.shutdownOutput();
@@ -182,9 +183,13 @@ class RedisPortTest {
 
     @Test
     void aClosedConnectionFreesItsPlace(@TempDir Path folder) throws IOException {
-        try (RedisCluster small = new RedisCluster(folder, 1, "limits: {connections: 20}")) {
+        try (LocalCluster small =
+                LocalCluster.in(folder)
+                        .withRedisPort()
+                        .settings("limits: {connections: 20}")
+                        .start()) {
             for (int i = 0; i < 200; i++) {
-                try (RespClient brief = small.connect(0)) {
+                try (RespClient brief = RespClient.to(small, 0)) {
                     assertThat(brief.run("EXISTS none")).isEqualTo(0L);
                 }
             }
@@ -230,7 +235,7 @@ class RedisPortTest {
     void aJavaClientIsToldThatItHasTheWrongPort() {
         try (RaftLockClient misled =
                 RaftLockClient.builder()
-                        .endpoints("127.0.0.1:" + cluster.port(cluster.follower(1)))
+                        .endpoints("127.0.0.1:" + cluster.redisPort(cluster.follower(1)))
                         .build()) {
             assertThatThrownBy(() -> misled.ping(Duration.ofSeconds(2)))
                     .hasMessageContaining("it speaks the Redis protocol");

@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
 
 import java.io.BufferedInputStream;
@@ -22,6 +23,10 @@ final class RespClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
+
+    static RespClient to(LocalCluster cluster, int node) throws IOException {
+        return new RespClient(cluster.redisPort(node));
+    }
 
     RespClient(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));

@@ -10,6 +10,7 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.Effort;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.ClaimState;
@@ -36,14 +37,14 @@ class ProgressTest {
 
     @Test
     void everyWaitEnds() {
-        for (long seed = 1; seed <= Long.getLong("simulation.logs", 300); seed++) {
+        for (long seed = 1; seed <= Long.getLong("simulation.logs", Effort.scale(300)); seed++) {
             whenAllHoldersReleaseEveryWaiterIsGrantedOrRefused(seed);
         }
     }
 
     @Test
     void orderedCallersAndSetsFinish() {
-        for (long seed = 1; seed <= Long.getLong("simulation.logs", 300); seed++) {
+        for (long seed = 1; seed <= Long.getLong("simulation.logs", Effort.scale(300)); seed++) {
             callersThatLockInOrderFinishBesideSetsAndSoDoTheSets(seed);
         }
     }

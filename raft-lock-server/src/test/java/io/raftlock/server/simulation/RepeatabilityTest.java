@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.Effort;
 import io.raftlock.server.mutation.Mutation;
 
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class RepeatabilityTest {
 
     @Test
     void theSameScheduleDoesTheSameAgain() {
-        for (long seed = 1; seed <= 15; seed++) {
+        for (long seed = 1; seed <= Effort.scale(20); seed++) {
             assertThat(Simulation.run(Schedule.of(seed)))
                     .isEqualTo(Simulation.run(Schedule.of(seed)));
         }

@@ -2,6 +2,8 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.Effort;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -43,7 +45,7 @@ class SimulationTest {
             System.out.println(Simulation.run(Schedule.of(only)));
             return;
         }
-        long schedules = Long.getLong("simulation.schedules", 500);
+        long schedules = Long.getLong("simulation.schedules", Effort.scale(500));
         long first = Long.getLong("simulation.first", 1);
         long startNanos = System.nanoTime();
         for (long done = 1; done <= schedules && failures.size() < MAX_FAILURES; done++) {

@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.Effort;
 import io.raftlock.server.format.StateDigest;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
@@ -26,7 +27,7 @@ class SnapshotEquivalenceTest {
 
     @Test
     void aRestartChangesNothing() {
-        for (long seed = 1; seed <= Long.getLong("simulation.logs", 60); seed++) {
+        for (long seed = 1; seed <= Long.getLong("simulation.logs", Effort.scale(60)); seed++) {
             aRestartAtAnyEntryChangesNothing(seed);
         }
     }

@@ -1,21 +1,15 @@
 package io.raftlock.server.tls;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.raftlock.client.RaftLockClient;
-import io.raftlock.harness.cluster.NodeSpec;
-import io.raftlock.harness.cluster.NodeYaml;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
-import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
+import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
-import io.raftlock.server.RaftLockServer;
-import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.config.ServerConfig;
 import io.raftlock.tls.Identity;
 
 import java.io.IOException;
@@ -23,27 +17,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
-/** A cluster in this process, with all ports and with TLS. */
+/** A {@link LocalCluster} with TLS, and the certificates of its nodes and users. */
 public final class LocalNodes implements AutoCloseable {
-    static final String SECRET = "only for tests";
+    static final String SECRET = LocalCluster.ADMIN_SECRET;
 
     private final Path folder = Files.createTempDirectory("local-nodes");
     private final TrialFiles files = TrialFiles.in(folder);
-    private final List<Map<Port, Integer>> ports = new ArrayList<>();
-    private final List<RaftLockServer> nodes = new ArrayList<>();
-    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final LocalCluster cluster;
 
     /**
      * Starts the nodes, and waits for a leader.
@@ -66,63 +50,24 @@ public final class LocalNodes implements AutoCloseable {
     LocalNodes(int size, Consumer<TrialFiles> issuer, String tls, String... settings)
             throws Exception {
         issuer.accept(files);
-        LoopbackPorts free = new LoopbackPorts();
-        for (int node = 0; node < size; node++) {
-            ports.add(
-                    Stream.of(Port.values())
-                            .collect(Collectors.toMap(port -> port, port -> free.next())));
-        }
-        List<FutureTask<RaftLockServer>> starts =
-                IntStream.range(0, size)
-                        .mapToObj(node -> new FutureTask<>(() -> start(node, tls, settings)))
-                        .toList();
-        starts.forEach(start -> new Thread(start).start());
-        for (FutureTask<RaftLockServer> start : starts) {
-            nodes.add(start.get());
-        }
-        leader();
-    }
-
-    private RaftLockServer start(int node, String tls, String... settings) throws Exception {
-        String yaml =
-                NodeYaml.of(
-                        spec(node),
-                        IntStream.range(0, ports.size()).mapToObj(this::spec).toList(),
-                        List.of(
-                                String.join("\n", settings),
-                                "admin-secret: " + SECRET,
-                                "api-address: %s:%d"
-                                        .formatted(RawCaller.HOST, port(node, Port.API)),
+        cluster =
+                LocalCluster.in(folder)
+                        .nodes(size)
+                        .settings(settings)
+                        .settings(
                                 "tls: {certificate: node.pem, key: node.key, authority: ca.pem, %s}"
-                                        .formatted(tls)));
-        Files.writeString(config(node), yaml);
-        return start(node);
-    }
-
-    private RaftLockServer start(int node) throws Exception {
-        NodeConfig config = ConfigLoader.of(config(node)).node();
-        return RaftLockServer.start(config, (what, cause) -> failures.add(what + ": " + cause));
+                                        .formatted(tls))
+                        .start();
     }
 
     /** Restarts a node with what its file says now, and waits until it knows a leader. */
-    void restart(int node) throws Exception {
-        nodes.get(node).close();
-        nodes.set(node, start(node));
-        Await.until("the node serves", Patience.LONG, () -> nodes.get(node).health().isServing());
-    }
-
-    private NodeSpec spec(int node) {
-        Map<Port, Integer> own = ports.get(node);
-        return new NodeSpec(
-                "n" + node,
-                own.get(Port.RAFT),
-                own.get(Port.CLIENT),
-                own.get(Port.ADMIN),
-                folder.resolve("n" + node));
+    void restart(int node) {
+        cluster.stop(node);
+        cluster.heal();
     }
 
     public Path config(int node) {
-        return folder.resolve("n" + node + ".yaml");
+        return cluster.configFile(node);
     }
 
     TrialFiles files() {
@@ -130,20 +75,12 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     int leader() {
-        return Await.value(
-                "a node leads",
-                Patience.LONG,
-                () ->
-                        IntStream.range(0, nodes.size())
-                                .boxed()
-                                .filter(node -> nodes.get(node).health().text().contains(" leads "))
-                                .findFirst());
+        return cluster.leader();
     }
 
     /** Returns who leads in which term. */
     String leadership() {
-        assertThat(failures).isEmpty();
-        return nodes.get(leader()).health().text().split(";", 2)[0];
+        return cluster.health(leader()).split(";", 2)[0];
     }
 
     /** Connects to the leader, without TLS. */
@@ -156,7 +93,13 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     int port(int node, Port port) {
-        return ports.get(node).get(port);
+        ServerConfig config = cluster.config(node);
+        return switch (port) {
+            case RAFT -> config.raftAddress().port();
+            case CLIENT -> config.clientAddress().port();
+            case ADMIN -> config.adminAddress().orElseThrow().port();
+            case API -> config.apiAddress().orElseThrow().port();
+        };
     }
 
     /** Connects to the leader, and shows the certificate. */
@@ -167,14 +110,11 @@ public final class LocalNodes implements AutoCloseable {
 
     /** Returns where a node that does not lead serves the API and the console. */
     public String apiUrlOfAFollower() {
-        return "https://%s:%d"
-                .formatted(RawCaller.HOST, port((leader() + 1) % nodes.size(), Port.API));
+        return cluster.url(cluster.follower(1));
     }
 
     public String[] endpoints() {
-        return IntStream.range(0, nodes.size())
-                .mapToObj(node -> spec(node).clientAddress())
-                .toArray(String[]::new);
+        return cluster.endpoints();
     }
 
     /** Returns a client that has this name, also in its certificate. */
@@ -218,8 +158,8 @@ public final class LocalNodes implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        nodes.forEach(RaftLockServer::close);
+        cluster.running().forEach(cluster::stop);
         Folders.delete(folder);
-        assertThat(failures).isEmpty();
+        cluster.close();
     }
 }

@@ -223,7 +223,9 @@ class RaftGroupTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "[::1]"})
     void aFollowerThatWasDownGetsTheSnapshotAndCanLead(String host) throws Exception {
-        assumeThat(InetAddress.getByName(host).isReachable(100)).isTrue();
+        assumeThat(InetAddress.getByName(host).isReachable(5_000))
+                .as("needs the address " + host)
+                .isTrue();
         try (TestGroup group = new TestGroup(root, 3, host)) {
             group.startAll();
             SessionId session = group.openSession();
