@@ -26,10 +26,11 @@
     <module>process-harness</module>
     <module>engine-queues</module>
     <module>raft-lock-server</module>
+    <module>raft-lock-embedded</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>distribution</module>
-    <module>raft-lock-embedded</module>
+
     <module>raft-lock-test</module>
     <module>integrations/maven-resolver</module>
     <module>integrations/shedlock</module>
@@ -43,8 +44,13 @@
   </scm>
   <properties>
     <archunit.version>1.4.2</archunit.version>
+    <!-- JaCoCo puts its agent here, unless it is skipped. -->
+    <argLine/>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
+    <!-- See maven-antrun-plugin. The sources are patterns relative to the top folder. -->
+    <bundle.files>${project.build.finalName}.jar</bundle.files>
+    <bundle.sources>pom.xml</bundle.sources>
     <!-- For its copy of ASM. The version that AssertJ brings. -->
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -99,6 +105,12 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring.version>6.2.19</spring.version>
+    <!-- The percentage of their seeds and rounds that randomized tests run: see the test class Effort. -->
+    <test.effort>100</test.effort>
+    <!-- JVMs in which a module runs its test classes side by side. -->
+    <test.forks>1</test.forks>
+    <!-- Most tests end before the optimizing compiler pays off, and it would double their CPU time. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Ends tests that hang, on slow machines too. -->
     <test.limit>20 m</test.limit>
     <warnings.fail>true</warnings.fail>
@@ -283,8 +295,63 @@
           </configuration>
         </plugin>
         <plugin>
+          <!-- For modules that bundle their dependencies, with plugins that do not check whether anything has changed. -->
+          <!-- Such a module lists this plugin last, and skips the others if bundle.current is true. -->
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+          <executions>
+            <execution>
+              <id>check-bundle</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <phase>prepare-package</phase>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <mkdir dir="${project.build.outputDirectory}"/>
+                  <!-- Deletes all targets if one is missing or older than a source. Folders reveal deleted files. -->
+                  <dependset>
+                    <sources>
+                      <path refid="maven.compile.classpath"/>
+                      <path refid="maven.runtime.classpath"/>
+                      <fileset dir="${project.build.outputDirectory}"/>
+                      <dirset dir="${project.build.outputDirectory}"/>
+                      <fileset dir="${maven.multiModuleProjectDirectory}" excludes="*/target/**" includes="${bundle.sources}"/>
+                      <dirset dir="${maven.multiModuleProjectDirectory}" excludes="*/target/**" includes="${bundle.sources}"/>
+                      <file file="pom.xml"/>
+                    </sources>
+                    <targets>
+                      <filelist dir="${project.build.directory}" files="${bundle.files} .bundled"/>
+                    </targets>
+                  </dependset>
+                  <condition else="false" property="bundle.current">
+                    <available file="${project.build.directory}/.bundled"/>
+                  </condition>
+                </target>
+              </configuration>
+            </execution>
+            <execution>
+              <id>mark-bundle</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <skip>${bundle.current}</skip>
+                <target>
+                  <touch file="${project.build.directory}/.bundled"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <skip>${bundle.current}</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
@@ -433,9 +500,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} -Xmx1g -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${test.jit} -Xmx1g -XX:+UseSerialGC</argLine>
+          <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
+
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
+            <test.effort>${test.effort}</test.effort>
+            <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -444,8 +515,12 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
+          <argLine>@{argLine} ${test.jit}</argLine>
+          <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
+            <test.effort>${test.effort}</test.effort>
+            <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -464,8 +539,19 @@
         <version>0.8.14</version>
         <executions>
           <execution>
+            <id>agent</id>
             <goals>
               <goal>prepare-agent</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io.raftlock.*</include>
+                <include>com.lmax.disruptor.*</include>
+              </includes>
+            </configuration>
+          </execution>
+          <execution>
+            <goals>
               <goal>report</goal>
             </goals>
           </execution>
@@ -513,6 +599,7 @@
                 <d>com.tngtech.archunit:archunit-junit5</d>
                 <d>io.dropwizard.metrics:metrics-core</d>
                 <d>io.netty:*</d>
+                <d>io.raftlock:*:pom</d>
                 <d>net.jqwik:jqwik</d>
                 <d>org.jctools:jctools-core</d>
                 <d>org.junit.jupiter:junit-jupiter</d>
@@ -558,6 +645,10 @@
     <profile>
       <!-- What scripts/test runs: all static checks, the tests that are not slow, and one failover. -->
       <id>fast</id>
+      <properties>
+        <jacoco.skip>true</jacoco.skip>
+        <test.effort>10</test.effort>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -565,20 +656,26 @@
             <configuration>
               <excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</excludesFile>
               <systemPropertyVariables>
-                <simulation.schedules>100</simulation.schedules>
+                <jqwik.tries.default>100</jqwik.tries.default>
               </systemPropertyVariables>
             </configuration>
           </plugin>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <includes>
-                <include>**/FailoverCyclesIT.java</include>
-              </includes>
+              <includesFile>${maven.multiModuleProjectDirectory}/.mvn/quick-its.txt</includesFile>
             </configuration>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- What scripts/test runs in its long tier, before the chaos runs. -->
+      <id>long</id>
+      <properties>
+        <test.effort>1000</test.effort>
+        <test.limit>4 h</test.limit>
+      </properties>
     </profile>
     <profile>
       <!-- Modules that are built only for their tests. Some need test classes, which -Dquick does not compile. -->
@@ -644,6 +741,10 @@
             <executions>
               <execution>
                 <id>default</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>agent</id>
                 <phase>none</phase>
               </execution>
               <execution>

@@ -11,6 +11,7 @@
   <description>Faults on real processes, and checks of what clients saw.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <test.forks>2</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -102,18 +103,31 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <properties>
-            <!-- One after the other, but for what says that it may run beside the rest. -->
-            <configurationParameters>junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.default = same_thread
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 2</configurationParameters>
-          </properties>
+
           <systemPropertyVariables>
             <raftlock.chaos.folder>${project.build.directory}/chaos</raftlock.chaos.folder>
             <raftlock.distribution>${project.basedir}/../raft-lock-server/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <excludedGroups>alone</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests that use all cores, or compare latencies before and during a fault. -->
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>1</forkCount>
+              <groups>alone</groups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -141,4 +155,23 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Saves starting a JVM that would find no test. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>alone</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -178,11 +178,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <configuration>
-          <ignoredUnusedDeclaredDependencies combine.children="append">
-            <d>io.raftlock:*:pom</d>
-          </ignoredUnusedDeclaredDependencies>
-        </configuration>
+
         <executions>
           <execution>
             <!-- The tests need Maven 3.9, which can read a second local repository. -->
@@ -210,7 +206,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Dconsumer.offline=${settings.offline}</argLine>
+          <argLine>${test.jit} -Dconsumer.offline=${settings.offline}</argLine>
           <systemPropertyVariables>
             <consumer.maven>${project.build.directory}/apache-maven-${maven3.version}</consumer.maven>
             <consumer.repository>${settings.localRepository}</consumer.repository>

@@ -10,9 +10,13 @@
   <name>raft-lock-distribution</name>
   <description>The archive and the Debian package.</description>
   <properties>
+    <bundle.files>raft-lock-${project.version}.tar.gz raft-lock_${project.version}_all.deb</bundle.files>
+    <!-- Must cover everything in archive.xml. -->
+    <bundle.sources>pom.xml,CHANGELOG.md,LICENSE,config/,distribution/,docs/,examples/http/,monitoring/,scripts/</bundle.sources>
     <deb.maintainer>raft-lock &lt;root@localhost&gt;</deb.maintainer>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <test.forks>2</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -89,6 +93,7 @@
             </goals>
             <phase>package</phase>
             <configuration>
+              <skipAssembly>${bundle.current}</skipAssembly>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <descriptors>
@@ -115,6 +120,7 @@
             <phase>package</phase>
             <configuration>
               <attach>false</attach>
+              <skip>${bundle.current}</skip>
               <controlDir>${project.basedir}/debian</controlDir>
               <deb>${project.build.directory}/raft-lock_${project.version}_all.deb</deb>
               <dataSet>
@@ -193,6 +199,32 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- No quick test needs the Debian package. -->
+      <id>fast</id>
+      <properties>
+        <bundle.files>raft-lock-${project.version}.tar.gz</bundle.files>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -12,6 +12,7 @@
   <properties>
     <module.name>io.raftlock.client</module.name>
     <public.api>io/raftlock/client/*.java, io/raftlock/client/guard/*.java, io/raftlock/protocol/SessionId.java</public.api>
+    <test.forks>2</test.forks>
   </properties>
   <dependencies>
     <dependency>

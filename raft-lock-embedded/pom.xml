@@ -145,7 +145,7 @@
               <includeScope>compile</includeScope>
               <includeGroupIds>io.raftlock</includeGroupIds>
               <excludes>META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml,module-info.class</excludes>
-              <overWriteReleases>true</overWriteReleases>
+
             </configuration>
           </execution>
           <execution>
@@ -227,6 +227,9 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

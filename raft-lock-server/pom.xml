@@ -12,6 +12,9 @@
   <properties>
     <module.name>io.raftlock.server</module.name>
     <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/*.java, io/raftlock/server/raft/EntryObserver.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/Node*Exception.java</public.api>
+    <!-- Every tier checks this module's minimum coverage. -->
+    <jacoco.skip>false</jacoco.skip>
+    <test.forks>4</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -174,13 +177,15 @@
         </configuration>
         <executions>
           <execution>
-            <!-- The sabotages, which the chaos tests run clusters with, and the node for the client's tests. -->
+            <!-- What the chaos tests and the client's tests share with these. -->
             <id>mutations</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
               <includes>
+                <include>META-INF/services/net.jqwik.*</include>
+                <include>io/raftlock/server/Effort*.class</include>
                 <include>io/raftlock/server/mutation/**</include>
                 <include>io/raftlock/server/simulation/Scheduler.class</include>
                 <include>io/raftlock/server/simulation/VirtualNode*.class</include>
@@ -216,6 +221,33 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Measures coverage only where it has a minimum, and writes no report. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <configuration>
+                  <includes>
+                    <include>io.raftlock.server.lock.*</include>
+                    <include>io.raftlock.server.session.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- More schedules of the simulation: see SimulationTest. -->
       <id>sim</id>

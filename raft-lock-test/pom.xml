@@ -89,13 +89,7 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- Otherwise a second build would shade the shaded jar, and keep its old classes. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
+
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -142,6 +136,9 @@
             <classpathDependencyExclude>io.raftlock:raft-lock-server</classpathDependencyExclude>
           </classpathDependencyExcludes>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -63,6 +63,15 @@ require_chaos_tools() {
 
 # --- The build ------------------------------------------------------------------------------------
 
+# Runs Maven. The default collector would cost the compiler a tenth more time.
+maven() {
+    local options=${MAVEN_OPTS-}
+    # A JVM with two collectors set does not start.
+    [[ -n $options${JAVA_TOOL_OPTIONS-}${JDK_JAVA_OPTIONS-}${_JAVA_OPTIONS-} ]] ||
+        options='-XX:+UseParallelGC -XX:InitialRAMPercentage=5'
+    MAVEN_OPTS=$options mvn -B -ntp "$@"
+}
+
 # Whether a jar, or a build that did not have to change it, is newer than all its sources.
 is_current() {
     local mark=$1 stamp=$2
@@ -96,7 +105,7 @@ build() {
     say "Building $modules (the first time takes a few minutes: Maven fetches what it needs) ..."
     mkdir -p "$target"
     touch "$target/.building"
-    (cd "$root" && mvn -B -ntp -q -DskipTests -pl "$modules" -am package) ||
+    (cd "$root" && maven -q -DskipTests -pl "$modules" -am package) ||
         fail "the build failed: see above"
     mv "$target/.building" "$target/.built"
 }

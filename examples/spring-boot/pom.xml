@@ -12,6 +12,8 @@
   <artifactId>accounts</artifactId>
   <version>1.0</version>
   <properties>
+    <!-- The tests end before the optimizing compiler pays off. -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
     <java.version>17</java.version>
     <raft-lock.version>0.3.0</raft-lock.version>
   </properties>
@@ -80,10 +82,11 @@
   </build>
   <profiles>
     <profile>
-      <!-- Leaves out the tests that start several processes. -->
+      <!-- Leaves out the tests that start several processes or wait for a session to expire. -->
       <id>fast</id>
       <properties>
         <skipITs>true</skipITs>
+        <surefire.excludes>**/PausedDepositTest.java</surefire.excludes>
       </properties>
     </profile>
   </profiles>

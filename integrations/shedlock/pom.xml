@@ -119,6 +119,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <reportsDirectory>${project.build.directory}/shedlock-6-reports</reportsDirectory>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>commons-logging:*</classpathDependencyExclude>
                 <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
@@ -143,4 +144,23 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Tests only the newest version. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shedlock-6</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -12,6 +12,7 @@
   <description>Tests of the starter with Spring Boot 4.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <test.forks>2</test.forks>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -149,4 +150,24 @@
     </plugins>
     <testSourceDirectory>../spring-boot/src/test/java</testSourceDirectory>
   </build>
+  <profiles>
+    <profile>
+      <!-- Repeats only the basic tests, and those of what differs from Spring Boot 3. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/ActuatorTest.java</include>
+                <include>**/FrameworkRetryTest.java</include>
+                <include>**/LockedTest.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

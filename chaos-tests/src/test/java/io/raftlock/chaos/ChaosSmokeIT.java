@@ -11,6 +11,7 @@ import io.raftlock.chaos.run.TestBed;
 import io.raftlock.chaos.run.Trial;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -23,6 +24,7 @@ import java.util.List;
  * Chaos on a small scale, in the layout that this machine can do; what it cannot do is left out and
  * printed. The reports stay in the folder of the module's chaos runs.
  */
+@Tag("alone")
 class ChaosSmokeIT {
     static final List<String> PASSING = Smoke.PASSING;
 

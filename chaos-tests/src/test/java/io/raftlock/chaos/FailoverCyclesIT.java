@@ -11,6 +11,7 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.Effort;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +22,11 @@ import java.util.List;
 class FailoverCyclesIT {
     private static final int CLIENTS = 8;
     private static final List<String> NAMES = List.of("orders/1", "orders/2", "orders/3", "eu/4");
-    private static final int CYCLES = 1_000;
+    private static final int CYCLES = Effort.scale(1_000);
     private static final int CYCLES_PER_STEP = 100;
-    private static final int EXTRA_LEADER_KILLS = 2;
+
+    /** Each round of five kills the leader, then every node in turn, then the leader again. */
+    private static final int KILLS = Effort.scale(5);
 
     /** Nobody waits longer, whatever is killed. */
     private static final Duration WAIT_BOUND = Duration.ofSeconds(15);
@@ -46,11 +49,14 @@ class FailoverCyclesIT {
                 LockWorkload.start(cluster.endpoints(), CLIENTS, NAMES, history, start)) {
             workload.awaitCycles(CYCLES_PER_STEP, STEP_BOUND);
             warm = System.nanoTime();
-            for (NodeProcess node : cluster.nodes()) {
-                killAndRestart(cluster, node, workload);
-            }
-            for (int i = 0; i < EXTRA_LEADER_KILLS; i++) {
-                killAndRestart(cluster, cluster.awaitLeader(STEP_BOUND), workload);
+            for (int kill = 0; kill < KILLS; kill++) {
+                int turn = kill % 5;
+                killAndRestart(
+                        cluster,
+                        turn == 0 || turn == 4
+                                ? cluster.awaitLeader(STEP_BOUND)
+                                : cluster.nodes().get(turn - 1),
+                        workload);
             }
             Await.until(CYCLES + " cycles", STEP_BOUND, () -> workload.cycles() >= CYCLES);
             boolean allEnded = workload.stop(WAIT_BOUND);

@@ -14,6 +14,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Very many clients fall silent in one moment, and the others hardly notice. */
+@Tag("alone")
 class MassExpiryIT {
     private static final int SESSIONS = 50_000;
     private static final int CONNECTIONS = 8;

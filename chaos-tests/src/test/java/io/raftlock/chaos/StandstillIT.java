@@ -7,17 +7,14 @@ import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.time.Duration;
 import java.util.List;
 
 /**
  * A leader stands still for three times as long as sessions live, and then goes on as if nothing
- * had been. Waits nearly all of its time, so it runs beside the other tests.
+ * had been.
  */
-@Execution(ExecutionMode.CONCURRENT)
 class StandstillIT {
     private static final Duration STANDSTILL = Duration.ofSeconds(100);
 

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarFile;
 
 /**
  * Installs the service as docs/install.md says, on a machine that is thrown away: see machine.sh.
@@ -51,18 +50,6 @@ class ServiceIT {
                 archive.attempt(NAMESPACES, MACHINE + "set -x; umask 027\n" + script);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output();
-    }
-
-    @Test
-    void theLibrariesAreThoseThatTheNodeWasBuiltWith() throws IOException {
-        try (JarFile node = new JarFile(archive.run("realpath *.jar").strip())) {
-            assertThat(archive.run("ls lib/*").lines())
-                    .containsExactlyInAnyOrder(
-                            node.getManifest()
-                                    .getMainAttributes()
-                                    .getValue("Class-Path")
-                                    .split(" "));
-        }
     }
 
     @Test

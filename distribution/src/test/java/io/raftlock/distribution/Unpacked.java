@@ -64,6 +64,8 @@ record Unpacked(Path folder) {
                         JAVA_HOME,
                         "PATH",
                         JAVA_HOME + "/bin:" + System.getenv("PATH"),
+                        "RAFT_LOCK_JAVA_OPTS",
+                        "-XX:TieredStopAtLevel=1",
                         "RAFT_LOCK_CACHE_DIR",
                         "none",
                         "no_proxy",

@@ -25,6 +25,9 @@ record ServiceProcess(Process process, int port) {
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                // The optimizing compiler would only slow down such a short run.
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UseSerialGC",
                                 "-jar",
                                 System.getProperty("accounts.jar"),
                                 "--server.port=" + port));

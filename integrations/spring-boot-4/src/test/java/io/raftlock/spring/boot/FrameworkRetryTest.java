@@ -1,5 +1,6 @@
 package io.raftlock.spring.boot;
 
+import org.springframework.test.annotation.DirtiesContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The order of Spring Framework's own retries and the lock. */
+@DirtiesContext
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE)
 class FrameworkRetryTest {
     private final List<FencingToken> tokens = new ArrayList<>();

@@ -101,8 +101,10 @@ class ClientPropertiesTest {
                             // It follows the acquire on the client's thread.
                             context.getBean(RaftLockClient.class).describe("hot");
                             first.release();
-                            assertThat(second.join().token().logIndex())
-                                    .isEqualTo(first.token().logIndex());
+                            try (LockGrant next = second.join()) {
+                                assertThat(next.token().logIndex())
+                                        .isEqualTo(first.token().logIndex());
+                            }
                         });
     }
 

@@ -20,6 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Sets, read-write locks and permits, and the guards under them. */
+@DirtiesContext
 @SpringBootTest(properties = "printers=2", webEnvironment = SpringBootTest.WebEnvironment.NONE)
 class LockedKindsTest {
     private static final ColumnGuard ROWS = new ColumnGuard("account", "id", "fence");

@@ -6,7 +6,11 @@ import io.raftlock.test.TestCluster;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** One node for all tests of this process, with which it ends. */
+/**
+ * One node for all tests of this process, with which it ends. Test classes close their contexts
+ * with {@code @DirtiesContext}: at exit, each cached client would wait two seconds for the stopped
+ * node.
+ */
 final class TestNode {
     private static final Duration BOUND = Duration.ofMinutes(1);
     private static final TestCluster CLUSTER = new TestCluster();

@@ -42,6 +42,7 @@ import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.web.servlet.MockMvc;
@@ -77,6 +78,7 @@ import javax.sql.DataSource;
 /**
  * The methods of docs/spring-transactions.md and the other guards, in a web application with JPA.
  */
+@DirtiesContext
 @SpringBootTest(
         properties = {
             "spring.autoconfigure.exclude=",

@@ -1,0 +1,39 @@
+package io.raftlock.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.jar.JarFile;
+
+/** Checks the unpacked archive without starting a cluster. */
+class ArchiveIT {
+    private static Unpacked archive;
+
+    @BeforeAll
+    static void unpack(@TempDir Path folder) {
+        archive = Unpacked.in(folder);
+    }
+
+    @Test
+    void theLibrariesAreThoseThatTheNodeWasBuiltWith() throws IOException {
+        try (JarFile node = new JarFile(archive.run("realpath *.jar").strip())) {
+            assertThat(archive.run("ls lib/*").lines())
+                    .containsExactlyInAnyOrder(
+                            node.getManifest()
+                                    .getMainAttributes()
+                                    .getValue("Class-Path")
+                                    .split(" "));
+        }
+    }
+
+    @Test
+    void theLauncherStartsThisVersion() {
+        assertThat(archive.run("bin/raft-lock --version"))
+                .contains(System.getProperty("raftlock.version"));
+    }
+}

@@ -1,0 +1,61 @@
+# Summarizes the XML reports of Surefire and Failsafe for scripts/test. They have one element per line.
+# Exits with 1 if a test has failed, or if one was skipped and may_skip is 0.
+
+function attribute(name,    value) {
+    if (!match($0, " " name "=\"[^\"]*")) {
+        return ""
+    }
+    value = substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+    sub(/&#10;.*/, "", value)
+    gsub(/&quot;/, "\"", value)
+    gsub(/&apos;/, "'", value)
+    gsub(/&lt;/, "<", value)
+    gsub(/&gt;/, ">", value)
+    gsub(/&amp;/, "\\&", value)
+    return value
+}
+
+# The reason of a disabled test is an attribute. That of an aborted one begins its stack trace.
+function reason(    text) {
+    text = attribute("message")
+    if (text == "" && match($0, /Exception: /)) {
+        text = substr($0, RSTART + RLENGTH)
+    }
+    sub(/^Assumption failed: /, "", text)
+    return text == "" ? "no reason given" : text
+}
+
+!in_text && /^  <testcase / {
+    tests++
+    class = attribute("classname")
+    sub(/.*\./, "", class)
+    method = attribute("name")
+    has_failed = 0
+}
+
+!in_text && /^    <(failure|error)[ >\/]/ && !has_failed++ {
+    failures[++failed] = class (method == "" ? "" : "." method)
+}
+
+!in_text && /^    <skipped[ >\/]/ {
+    skipped++
+    skips[class ": " reason()]++
+}
+
+# The output of a test may look like elements.
+/<!\[CDATA\[/ { in_text = 1 }
+/\]\]><\// { in_text = 0 }
+
+END {
+    for (skip in skips) {
+        print "Skipped " skips[skip] " in " skip
+    }
+    for (at = 1; at <= failed; at++) {
+        print "Failed: " failures[at]
+    }
+    if (skipped && !may_skip) {
+        print "No test may be skipped with --no-skips: provide what the skipped tests need."
+    }
+    printf "Tests: %d passed, %d failed, %d skipped\n", tests - failed - skipped, failed, skipped
+    exit (failed || (skipped && !may_skip))
+}
