@@ -655,6 +655,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</excludesFile>
+              <excludedGroups>slow</excludedGroups>
               <systemPropertyVariables>
                 <jqwik.tries.default>100</jqwik.tries.default>
               </systemPropertyVariables>

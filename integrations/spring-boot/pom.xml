@@ -12,6 +12,7 @@
   <description>Spring Boot: the client from properties, health, metrics and locked methods.</description>
   <properties>
     <module.name>io.raftlock.spring.boot</module.name>
+    <test.forks>2</test.forks>
   </properties>
   <dependencyManagement>
     <dependencies>

@@ -12,6 +12,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -373,6 +374,7 @@ class LocalHandOffTest extends CachingClient {
     }
 
     @Test
+    @Tag("slow")
     void aCrowdIsServedUnderOneGrantWhileOthersGiveUp() {
         var queue = queue(50_000);
         List<CompletableFuture<Optional<LockGrant>>> tries =

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.protocol.Request;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -112,6 +113,7 @@ class ThreadOwnerTest extends ThreadedClient {
 
     @ParameterizedTest
     @MethodSource("factories")
+    @Tag("slow")
     void tenThousandShortThreadsExcludeEachOtherAndAreOwnersOfTheirOwn(ThreadFactory factory)
             throws Exception {
         int[] unguarded = {0};

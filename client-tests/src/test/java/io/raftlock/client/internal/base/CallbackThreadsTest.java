@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.Patience;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -46,6 +47,7 @@ class CallbackThreadsTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandsOfCallbacksMayWaitForTheLast() throws Exception {
         int many = 3_000;
         CountDownLatch ended = new CountDownLatch(many);
