@@ -12,6 +12,7 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 /**
  * A client without a quota fills nodes that have small heaps, and none of them runs out of memory.
  */
+@Tag("alone")
 class MemoryLimitIT {
     /** The margin keeps the entries that are written while a follower installs a snapshot. */
     private static final List<String> SNAPSHOTS_OFTEN =

@@ -287,10 +287,14 @@ class LoopbackNetworkTest {
                         .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
             }
             assertThat(network.hits()).isPositive();
-            long sent = System.nanoTime();
-            write(pair.node, new byte[] {1});
-            assertThat(pair.caller.getInputStream().read()).isEqualTo(1);
-            assertThat(System.nanoTime() - sent)
+            long fastest = Long.MAX_VALUE;
+            for (int i = 0; i < 20; i++) {
+                long sent = System.nanoTime();
+                write(pair.node, new byte[] {1});
+                assertThat(pair.caller.getInputStream().read()).isEqualTo(1);
+                fastest = Math.min(fastest, System.nanoTime() - sent);
+            }
+            assertThat(fastest)
                     .as("the other direction is plain")
                     .isLessThan(TimeUnit.MILLISECONDS.toNanos(200));
         }

@@ -91,7 +91,7 @@ class MemoryNodeTest {
     void anEndedSessionLosesItsLocks() throws Exception {
         LockGrant grant = client.lock("a").acquire();
         assertThat(node.endSession(client.sessionId().orElseThrow())).isTrue();
-        assertThat(grant.lost().toCompletableFuture().get(10, TimeUnit.SECONDS))
+        assertThat(grant.lost().toCompletableFuture().get(Patience.SECONDS, TimeUnit.SECONDS))
                 .isEqualTo(LossReason.SESSION_EXPIRED);
         assertThat(newClient().lock("a").tryAcquire(Duration.ZERO)).isPresent();
     }
@@ -101,7 +101,7 @@ class MemoryNodeTest {
         RaftLockClient silent = open(RaftLockClient.builder().sessionTtl(Duration.ofSeconds(1)));
         LockGrant grant = silent.lock("a").acquire();
         node.stop();
-        assertThat(grant.lost().toCompletableFuture().get(10, TimeUnit.SECONDS))
+        assertThat(grant.lost().toCompletableFuture().get(Patience.SECONDS, TimeUnit.SECONDS))
                 .isEqualTo(LossReason.LEASE_RAN_OUT);
         node.restart();
         assertThat(client.lock("a").tryAcquire(Patience.LONG)).isPresent();

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
@@ -299,14 +300,14 @@ public final class TestGroup implements AutoCloseable {
     }
 
     String leaderId() {
-        await(
-                () -> nodes.values().stream().anyMatch(node -> node.leadership().leading()),
-                "leader");
-        return nodes.entrySet().stream()
-                .filter(each -> each.getValue().leadership().leading())
-                .findFirst()
-                .orElseThrow()
-                .getKey();
+        return Await.value(
+                "a leader",
+                Patience.LONG,
+                () ->
+                        nodes.entrySet().stream()
+                                .filter(each -> each.getValue().leadership().leading())
+                                .map(Map.Entry::getKey)
+                                .findFirst());
     }
 
     public RaftGroup leader() {

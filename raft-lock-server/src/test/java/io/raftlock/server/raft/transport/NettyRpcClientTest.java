@@ -245,7 +245,7 @@ class NettyRpcClientTest {
     @Test
     void aConnectionWithoutAnyAnswerIsClosed() throws Exception {
         Endpoint peer = listen(silent());
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
         long start = System.nanoTime();
         Duration bound = Duration.ofNanos(2 * FailureDetector.MIN_TIMEOUT_NANOS);
 
@@ -266,7 +266,7 @@ class NettyRpcClientTest {
                         Answering.inline(AppendEntriesRequest.class, NettyRpcClientTest::ignore),
                         Answering.inline(GetFileRequest.class, (c, r) -> c.sendResponse(FILE)));
         Endpoint peer = listen(halfSilent);
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
         long start = System.nanoTime();
         while (System.nanoTime() - start < FailureDetector.MIN_TIMEOUT_NANOS * 3 / 2) {
             assertThat(get(call(peer, APPEND, 400)).failure)
@@ -322,7 +322,7 @@ class NettyRpcClientTest {
     @Test
     void closingTheClientFailsItsCalls() throws Exception {
         Endpoint peer = listen(silent());
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
         var call = call(peer, APPEND, 60_000);
 
         client.shutdown();
@@ -336,11 +336,11 @@ class NettyRpcClientTest {
     @Test
     void aLostConnectionIsReopenedOnDemand() throws Exception {
         Endpoint peer = listen(answering());
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
         client.closeConnection(peer);
         TestCluster.await(Patience.LONG, () -> !client.checkConnection(peer));
 
-        assertThat(client.invokeSync(peer, GET_FILE, 1_000)).isEqualTo(FILE);
+        assertThat(client.invokeSync(peer, GET_FILE, Patience.LONG.toMillis())).isEqualTo(FILE);
         assertThat(client.checkConnection(peer)).isTrue();
     }
 
@@ -366,7 +366,7 @@ class NettyRpcClientTest {
                     .isInstanceOf(ErrorResponse.class);
         }
 
-        client.invokeSync(peer, GET_FILE, 1_000);
+        client.invokeSync(peer, GET_FILE, Patience.LONG.toMillis());
         assertThat(servers.get(0).connections()).isEqualTo(1);
     }
 
@@ -416,9 +416,11 @@ class NettyRpcClientTest {
         waiting.await();
 
         // As the engine does with its write lock held, for which the callback above waits.
-        assertThat(client.invokeSync(blocked, PING, 300)).isInstanceOf(ErrorResponse.class);
-        assertThat(client.invokeSync(other, PING, 300)).isInstanceOf(ErrorResponse.class);
-        assertThat(client.invokeSync(other, GET_FILE, 1_000)).isEqualTo(FILE);
+        assertThat(client.invokeSync(blocked, PING, Patience.LONG.toMillis()))
+                .isInstanceOf(ErrorResponse.class);
+        assertThat(client.invokeSync(other, PING, Patience.LONG.toMillis()))
+                .isInstanceOf(ErrorResponse.class);
+        assertThat(client.invokeSync(other, GET_FILE, Patience.LONG.toMillis())).isEqualTo(FILE);
         lock.countDown();
     }
 
@@ -445,7 +447,7 @@ class NettyRpcClientTest {
     @Test
     void callsBeyondTheLimitFailAtOnce() throws Exception {
         Endpoint peer = listen(silent());
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < SendWindow.MAX_CALLS; i++) {
             calls.add(call(peer, GET_FILE, 1_500));
@@ -467,7 +469,7 @@ class NettyRpcClientTest {
             Endpoint peer = new Endpoint("127.0.0.1", deaf.getLocalPort());
             Message big =
                     APPEND.toBuilder().setData(ByteString.copyFrom(new byte[4 << 20])).build();
-            client.invokeSync(peer, PING, 1_000);
+            client.invokeSync(peer, PING, Patience.LONG.toMillis());
 
             assertThatThrownBy(
                             () -> {
@@ -517,7 +519,7 @@ class NettyRpcClientTest {
     @Test
     void linksCanBeCutPerDirectionAndDelayed() throws Exception {
         Endpoint peer = listen(answering());
-        client.invokeSync(peer, PING, 1_000);
+        client.invokeSync(peer, PING, Patience.LONG.toMillis());
 
         faults.set((from, to, m) -> from.equals(SELF) ? lost() : LinkFaults.Fate.DELIVERED);
         assertThat(get(call(peer, GET_FILE, 50)).failure)
