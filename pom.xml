@@ -500,6 +500,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
+          <!-- The default would also run an integration test whose name begins with Test. -->
+          <includes>
+            <include>**/*Test.java</include>
+          </includes>
           <argLine>@{argLine} ${test.jit} -Xmx1g -XX:+UseSerialGC</argLine>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
@@ -675,6 +679,7 @@
       <id>long</id>
       <properties>
         <test.effort>1000</test.effort>
+        <test.jit/>
         <test.limit>4 h</test.limit>
       </properties>
     </profile>

@@ -14,7 +14,7 @@
     <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/*.java, io/raftlock/server/raft/EntryObserver.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/Node*Exception.java</public.api>
     <!-- Every tier checks this module's minimum coverage. -->
     <jacoco.skip>false</jacoco.skip>
-    <test.forks>4</test.forks>
+    <test.forks>3</test.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -224,6 +224,9 @@
     <profile>
       <!-- Measures coverage only where it has a minimum, and writes no report. -->
       <id>fast</id>
+      <properties>
+        <test.forks>4</test.forks>
+      </properties>
       <build>
         <plugins>
           <plugin>
