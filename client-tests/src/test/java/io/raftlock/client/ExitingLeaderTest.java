@@ -7,12 +7,14 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 
 /** A program that exits in {@code onRevoked} and closes its candidate in a shutdown hook. */
 class ExitingLeaderTest {
     private static final int EXIT_CODE = 42;
 
     @Test
+    @Tag("slow")
     void theHookDoesNotWaitForTheListenerForever() throws Exception {
         Process program =
                 new ProcessBuilder(

@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** Whenever an interrupt hits a call, nothing that nobody owns is left behind. */
 class InterruptTest extends SimulatedClient {
@@ -81,6 +82,7 @@ class InterruptTest extends SimulatedClient {
 
     @ParameterizedTest
     @MethodSource("callers")
+    @Tag("slow")
     void wheneverAnInterruptHitsNothingIsLeftBehind(Form form, ThreadFactory factory)
             throws Exception {
         long seed = 7 + form.ordinal();

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 
 /** The client as users build it, over TCP. */
 class SocketTest {
@@ -139,6 +140,7 @@ class SocketTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandsOfCallsInFlight() {
         List<CompletableFuture<Void>> cycles = new ArrayList<>();
         for (int at = 0; at < 20_000; at++) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 
 /** Waits with a time limit, and how they tell a taken lock from an outage. */
 class TimedTaskTest extends ThreadedClient {
@@ -49,6 +50,7 @@ class TimedTaskTest extends ThreadedClient {
     }
 
     @Test
+    @Tag("slow")
     void anOutageDuringTheWaitIsNoTimeoutEither() throws Exception {
         onLoop(() -> server.strangerLocks("k"));
         CompletableFuture<QueuePosition> queued = new CompletableFuture<>();

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** Odd times to wait and to hold: each does what its documentation says, in every unit. */
 class WaitsAndHoldsTest extends SimulatedClient {
@@ -94,6 +95,7 @@ class WaitsAndHoldsTest extends SimulatedClient {
 
     @ParameterizedTest
     @EnumSource(TimeUnit.class)
+    @Tag("slow")
     void aThreadsWaitIsTheSameInEveryUnit(TimeUnit unit) throws Exception {
         for (long free : new long[] {Long.MIN_VALUE, -1, 0, Long.MAX_VALUE}) {
             assertThat(thread.call(() -> lock.tryLock(free, unit))).isTrue();

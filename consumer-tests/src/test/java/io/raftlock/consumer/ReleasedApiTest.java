@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The published artifacts keep the {@link Signatures} of all releases, which are listed in {@code
@@ -73,6 +74,7 @@ class ReleasedApiTest {
                     class A {}                 | final class A {}                     | lost: can be extended
                     record A(int a) {}         | record A(int a, int b) { public A(int a) { this(a, 0); } } | lost: is record(int a)
                     """)
+    @Tag("slow")
     void additionsPassAndBreaksAreNamed(
             String before, String after, String expected, @TempDir Path folder) throws IOException {
         List<String> breaks =

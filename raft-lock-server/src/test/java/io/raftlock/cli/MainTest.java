@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 class MainTest {
     @TempDir private Path folder;
@@ -147,6 +148,7 @@ class MainTest {
     }
 
     @Test
+    @Tag("slow")
     void holderSaysThatNobodyAnswers() throws IOException {
         String nobody = TestPorts.unusedAddress();
         assertThat(program.run("holder", "orders/42", "--endpoints", nobody)).isEqualTo(1);

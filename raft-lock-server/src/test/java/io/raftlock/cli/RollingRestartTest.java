@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 class RollingRestartTest {
     private volatile int protocol = 4;
@@ -81,6 +82,7 @@ class RollingRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void aCommandThatRestartsNothingFailsTheScript(@TempDir Path root) throws IOException {
         Installation installed = Installation.in(root, node.address());
         Files.copy(Path.of("../scripts/rolling-restart"), root.resolve("bin/rolling-restart"));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 
 class StatusCommandTest {
     @TempDir private Path folder;
@@ -218,6 +219,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void statusDoesNotWaitForANodeThatIsSilent() {
         try (ScriptedNode silent = new ScriptedNode(request -> Optional.empty())) {
             assertThat(program.run("status", "--endpoints", silent.address())).isEqualTo(1);

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 
 /** How a follower forwards requests to the leader. */
 class GatewayTest {
@@ -75,6 +76,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatDoesNotAnswerIsNamedWithItsAddress() {
         EventLoopGroup threads = Sockets.loops(1, "gateway-test");
         try (ScriptedNode silent = new ScriptedNode(request -> Optional.empty())) {

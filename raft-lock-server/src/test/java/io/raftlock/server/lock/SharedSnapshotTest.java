@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 
 /** A thread reads a snapshot while entries are applied, as the one that writes snapshots does. */
 class SharedSnapshotTest {
@@ -44,6 +45,7 @@ class SharedSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotIsReadWhileItsLocksArePassedOn() throws Exception {
         int lock = 0;
         for (int snapshot = 0; snapshot < SNAPSHOTS; snapshot++) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 
 /** Which renewed certificates a node takes into use, and what it says of the others. */
 class RenewalTest {
@@ -119,6 +120,7 @@ class RenewalTest {
     }
 
     @Test
+    @Tag("slow")
     void aRenewalFromAClockThatIsAheadIsUsedOnceItIsValid() {
         try (NodeTls tls = start(HOSTS)) {
             files.write("n1", node(HOSTS, Instant.now().plusSeconds(2), LATER));
@@ -149,6 +151,7 @@ class RenewalTest {
     }
 
     @Test
+    @Tag("slow")
     void healthAndMetricsShowExpiryAndARefusedRenewal() throws Exception {
         try (LocalNodes nodes = new LocalNodes(1, "required")) {
             TrialFiles own = nodes.files();

@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 
 /** What the Actuator says of a program with a web server. */
 class ActuatorTest {
@@ -80,6 +81,7 @@ class ActuatorTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterThatDoesNotAnswerIsDownAndTheProgramIsNot() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ConfigurableApplicationContext program =

@@ -25,6 +25,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** The order of locks and transactions, in a real database. */
 @DirtiesContext
@@ -128,6 +129,7 @@ class LockedTransactionTest {
     }
 
     @Test
+    @Tag("slow")
     void noUpdateIsLostWithinTheTransactionOfTheCaller() {
         TransactionTemplate outer = new TransactionTemplate(transactions);
 

@@ -19,6 +19,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The recipe of docs/spring-integration.md, with a holder that is paused until its session is gone.
@@ -73,6 +74,7 @@ class FencedRecipeTest {
     }
 
     @Test
+    @Tag("slow")
     void aPauseBetweenReadAndWriteLosesNoUpdate() throws Exception {
         try (TestCluster cluster = new TestCluster();
                 Accounts accounts = new Accounts()) {
