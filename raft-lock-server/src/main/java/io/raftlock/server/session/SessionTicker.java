@@ -29,6 +29,12 @@ public final class SessionTicker {
     /** After this much leader time sessions are reviewed, even if every tick is late. */
     private static final long MAX_REVIEW_GAP_NANOS = 10 * TICK_NANOS;
 
+    /** How much of each pause counts as leader time while the process is starved. */
+    private static final long STARVED_PAUSE_NANOS = 10 * TICK_NANOS;
+
+    /** The process is starved if it has recently been paused this much longer than it has run. */
+    private static final long STARVED_NANOS = 4 * STARVED_PAUSE_NANOS;
+
     private final LeaderLog log;
     private final LastHeard lastHeard;
     private final ClusterClock clock;
@@ -50,6 +56,9 @@ public final class SessionTicker {
 
     /** Leader time of the last review of sessions. */
     private long reviewedNanos;
+
+    /** Recent pauses less the time in between. One long pause adds no more than a short one. */
+    private long starvationNanos;
 
     /**
      * Makes the ticker of a node that does not lead yet.
@@ -157,10 +166,11 @@ public final class SessionTicker {
 
     private void reviewSessions(LeaderTerm term, long nowNanos) {
         long leaderNanos = time.at(nowNanos);
-        if (nowNanos - noExpiryUntilNanos >= 0
-                || leaderNanos - reviewedNanos > MAX_REVIEW_GAP_NANOS) {
+        boolean hasReadSockets = nowNanos - noExpiryUntilNanos >= 0;
+        if (hasReadSockets || leaderNanos - reviewedNanos > MAX_REVIEW_GAP_NANOS) {
+            // Keep-alives from the last pause may be unread, so judge as of a time before it.
+            term.reviewSessions(hasReadSockets ? leaderNanos : reviewedNanos);
             reviewedNanos = leaderNanos;
-            term.reviewSessions(leaderNanos);
         }
     }
 
@@ -168,11 +178,24 @@ public final class SessionTicker {
     private void startTick(long nowNanos, long nextNanos) {
         long latenessNanos = nowNanos - lastTickNanos - intervalNanos;
         boolean isLate = latenessNanos > LATE_NANOS;
+        long missedNanos = Math.max(0, latenessNanos - countedPauseNanos());
+        starvationNanos += isLate ? Math.min(latenessNanos, STARVED_PAUSE_NANOS) : -intervalNanos;
+        starvationNanos = Math.max(0, Math.min(starvationNanos, 2 * STARVED_NANOS));
         lastTickNanos = nowNanos;
         intervalNanos = nextNanos;
-        time.ticked(nowNanos, isLate ? latenessNanos : 0, nextNanos + LATE_NANOS);
+        time.ticked(
+                nowNanos, isLate ? missedNanos : 0, nextNanos + LATE_NANOS + countedPauseNanos());
         if (isLate) {
             noExpiryUntilNanos = nowNanos + Math.min(latenessNanos, MAX_NO_EXPIRY_NANOS);
         }
+    }
+
+    /**
+     * Returns how much of the next pause counts. A starved process reads its sockets between
+     * pauses, and would keep dead sessions for many TTLs if it left them all out. This is decided
+     * in advance, so that a keep-alive is never dated before time that counts.
+     */
+    private long countedPauseNanos() {
+        return starvationNanos >= STARVED_NANOS ? STARVED_PAUSE_NANOS : 0;
     }
 }

@@ -33,7 +33,7 @@ public enum Mutation {
             "session/LeaderTerm",
             "log.propose(term,",
             "((io.raftlock.server.log.ReplicatedLog) log).propose("),
-    A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? latenessNanos : 0", "0"),
+    A_PAUSE_COUNTS_AS_SILENCE("session/SessionTicker", "isLate ? missedNanos : 0", "0"),
 
     A_NEW_LEADER_SHORTENS_SESSIONS(
             "session/LeaderTerm",

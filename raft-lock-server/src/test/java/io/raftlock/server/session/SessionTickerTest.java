@@ -127,6 +127,27 @@ class SessionTickerTest {
     }
 
     @Test
+    void aStarvedLeaderEndsASessionSoonAfterItsTtlButNeverBefore() {
+        lead(1, List.of(session(7)));
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(450);
+        for (int pause = 0; pause < 20; pause++) {
+            nowNanos += pauseNanos;
+            node.heardNanos = OptionalLong.of(time.at(nowNanos));
+            ticker.turn(nowNanos);
+            assertThat(time.at(nowNanos)).isLessThanOrEqualTo(node.heardNanos.getAsLong());
+        }
+        assertThat(node.proposed).isEmpty();
+
+        long diedNanos = nowNanos;
+        for (int pause = 0; pause < 100 && node.proposed.isEmpty(); pause++) {
+            nowNanos += pauseNanos;
+            ticker.turn(nowNanos);
+        }
+        assertThat(TimeUnit.NANOSECONDS.toMillis(nowNanos - diedNanos))
+                .isBetween(TTL_MILLIS, TTL_MILLIS + 2_500);
+    }
+
+    @Test
     void anExpiryOfUnknownOutcomeConfirmsNothingUntilAnotherOneIsApplied() {
         List<String> answers = new ArrayList<>();
         lead(1, List.of(session(7)));
