@@ -1,27 +1,36 @@
 package io.raftlock.server.raft.storage;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** Direct I/O: writes that bypass the kernel's page cache. Not every file system supports it. */
 public final class DirectWrites {
     private DirectWrites() {}
 
-    /** Whether files in that directory support it. */
+    /**
+     * Whether RocksDB can write a table in that directory with it. Opening a file proves nothing:
+     * some file systems need a larger alignment than RocksDB derives from the device.
+     */
     public static boolean arePossible(Path directory) {
-        try (FileChannel open =
-                FileChannel.open(
-                        directory.resolve("direct.probe"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE,
-                        ExtendedOpenOption.DIRECT)) {
-            return open.isOpen();
-        } catch (IOException | UnsupportedOperationException without) {
+        Path probe = directory.resolve("direct.probe");
+        try (EnvOptions direct = new EnvOptions().setUseMmapWrites(false).setUseDirectWrites(true);
+                Options options = new Options();
+                SstFileWriter table = new SstFileWriter(direct, options)) {
+            try {
+                table.open(probe.toString());
+                table.put(new byte[1], new byte[1]);
+                table.finish();
+                return true;
+            } finally {
+                Files.deleteIfExists(probe);
+            }
+        } catch (IOException | RocksDBException unsupported) {
             return false;
         }
     }
