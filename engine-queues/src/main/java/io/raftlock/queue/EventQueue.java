@@ -32,6 +32,9 @@ public final class EventQueue<E> {
     /** Number of events that are not handled yet. The thread that raises it to 1 has the turn. */
     private final AtomicInteger waiting = new AtomicInteger();
 
+    /** The part of {@link #waiting} that the current batch has handled, and whose room is free. */
+    private volatile int handledInBatch;
+
     private volatile boolean isThreadsTurn;
     private volatile boolean isStopped;
 
@@ -85,7 +88,8 @@ public final class EventQueue<E> {
 
     /** Returns how many more events fit. */
     public int room() {
-        return capacity - waiting.get();
+        // In this order, a batch that ends in between is not counted twice.
+        return capacity - waiting.get() + handledInBatch;
     }
 
     /** Publishes the event; waits while the queue is full. */
@@ -137,7 +141,9 @@ public final class EventQueue<E> {
                 throw new IllegalStateException("an event was counted but is missing");
             }
             handler.handle(event, left == 1);
+            handledInBatch = seen - left + 1;
         }
+        handledInBatch = 0;
         return waiting.addAndGet(-seen) > 0;
     }
 

@@ -163,6 +163,17 @@ class EventQueueTest {
         assertThat(handled).containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
     }
 
+    @Test
+    void eachHandledEventFreesItsRoomBeforeItsBatchEnds() {
+        List<Integer> rooms = new ArrayList<>();
+        EventQueue<Runnable> queue = started("own", 4, false, Runnable::run);
+        InPlace.run(
+                () ->
+                        IntStream.range(0, 4)
+                                .forEach(event -> queue.publish(() -> rooms.add(queue.room()))));
+        assertThat(rooms).containsExactly(0, 1, 2, 3);
+    }
+
     private record Numbered(int publisher, int number) {}
 
     @Test
