@@ -384,3 +384,29 @@ tests:
           - exp_labels: {severity: critical, job: locks}
             exp_annotations:
               summary: No node of locks answers Prometheus, so check their processes and the network.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x41}
+      - {series: 'raftlock_can_grant{job="locks", instance="n1"}', values: 1x20 0x20}
+      - {series: 'raftlock_can_grant{job="locks", instance="n2"}', values: 0x41}
+    alert_rule_test:
+      - {alertname: RaftLockCannotGrant, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockCannotGrant
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: locks}
+            exp_annotations:
+              summary: locks has a leader but cannot grant locks, so run raft-lock status to see why.
+
+  - interval: 1m
+    input_series:
+      - {series: 'raftlock_log_lines_dropped_total{job="locks", instance="n1"}', values: 0x35 70x5}
+    alert_rule_test:
+      - {alertname: RaftLockLogLinesDropped, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockLogLinesDropped
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 drops log lines, so check whatever reads its output.

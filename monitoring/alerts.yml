@@ -9,6 +9,19 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no leader and grants no locks, so bring back a majority of its nodes."
 
+      - alert: RaftLockCannotGrant
+        expr: max by (job, namespace) (raftlock_can_grant) == 0 and max by (job, namespace) (raftlock_leading) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has a leader but cannot grant locks, so run raft-lock status to see why."
+
+      - alert: RaftLockLogLinesDropped
+        expr: increase(raftlock_log_lines_dropped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines, so check whatever reads its output."
+
       - alert: RaftLockClusterDown
         expr: max by (job, namespace) (max_over_time(raftlock_term[1d])) unless on (job, namespace) up == 1
         for: 1m

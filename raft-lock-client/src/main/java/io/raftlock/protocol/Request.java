@@ -492,6 +492,11 @@ public sealed interface Request {
     record DescribeNode() implements Request {}
 
     /**
+     * Asks any node whether the cluster can grant locks. Since version 4. Internal, not public API.
+     */
+    record DescribeProgress() implements Request {}
+
+    /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
      */
@@ -609,7 +614,8 @@ public sealed interface Request {
         DESCRIBE_CLUSTER(43, 3, DescribeCluster.class),
         LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class),
         TRANSACT(45, 3, Transact.class),
-        DESCRIBE_NODE(46, 4, DescribeNode.class);
+        DESCRIBE_NODE(46, 4, DescribeNode.class),
+        DESCRIBE_PROGRESS(47, 4, DescribeProgress.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

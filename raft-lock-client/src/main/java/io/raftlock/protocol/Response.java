@@ -335,6 +335,21 @@ public sealed interface Response {
      */
     record NodeInfo(String version, long startedEpochMillis) implements Response {}
 
+    /**
+     * Whether the cluster can grant locks, as one node sees it. Since version 4. Internal, not
+     * public API.
+     *
+     * @param obstacle why it cannot, apart from a grace period; or empty
+     * @param graceLeftMillis what is left of the grace period after a restore, or 0
+     * @param behind ids of the voters that are reachable, but stalled or far behind
+     */
+    record Progress(String obstacle, long graceLeftMillis, List<String> behind)
+            implements Response {
+        public Progress {
+            behind = List.copyOf(behind);
+        }
+    }
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -380,7 +395,8 @@ public sealed interface Response {
         DELETED(34, Deleted.class),
         CLUSTER_VIEW(35, ClusterView.class),
         TRANSACTED(36, Transacted.class),
-        NODE_INFO(37, NodeInfo.class);
+        NODE_INFO(37, NodeInfo.class),
+        PROGRESS(38, Progress.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

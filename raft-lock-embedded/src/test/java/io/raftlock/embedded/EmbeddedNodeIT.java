@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -70,6 +71,34 @@ class EmbeddedNodeIT {
         assertThat(log.list)
                 .extracting(ILoggingEvent::getLoggerName)
                 .allMatch(name -> name.startsWith("io.raftlock."));
+    }
+
+    @Test
+    void aBlockedAppenderOfTheApplicationDoesNotStopTheNode() {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        ListAppender<ILoggingEvent> log =
+                new ListAppender<>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        unblocked.join();
+                        super.append(event);
+                    }
+                };
+        Logger events = (Logger) LoggerFactory.getLogger("io.raftlock.server.NodeEvents");
+        events.setLevel(Level.INFO);
+        events.addAppender(log);
+        log.start();
+        try (EmbeddedNode node = EmbeddedNode.builder().temporary().start();
+                RaftLockClient client =
+                        RaftLockClient.builder().endpoints(node.endpoints()).build()) {
+            assertThat(client.lock("a").tryAcquire(ThreeNodes.LONG)).isPresent();
+            unblocked.complete(null);
+            Await.until("the lines are written", ThreeNodes.LONG, () -> !log.list.isEmpty());
+        } finally {
+            unblocked.complete(null);
+            events.detachAppender(log);
+            events.setLevel(null);
+        }
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
 import io.raftlock.protocol.Response.NodeInfo;
 import io.raftlock.protocol.Response.NodeStatus;
+import io.raftlock.server.metrics.ClusterHealth;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +36,7 @@ sealed interface Answer {
      * @param membership that it knows, with all addresses; empty as above
      * @param view of its cluster; empty as above
      * @param info its version and start time; empty as above
+     * @param progress of its cluster; empty as above
      */
     record Up(
             Endpoint endpoint,
@@ -41,7 +44,8 @@ sealed interface Answer {
             Optional<Members> members,
             Optional<Membership> membership,
             Optional<ClusterView> view,
-            Optional<NodeInfo> info)
+            Optional<NodeInfo> info,
+            Optional<Response.Progress> progress)
             implements Answer {
         /** The role of a node that does not take part in the cluster yet. */
         private static final String NOT_STARTED = "UNINITIALIZED";
@@ -52,12 +56,29 @@ sealed interface Answer {
                 NodeStatus status,
                 Optional<Members> members,
                 Optional<Membership> membership) {
-            this(endpoint, status, members, membership, Optional.empty(), Optional.empty());
+            this(
+                    endpoint,
+                    status,
+                    members,
+                    membership,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /** Returns the id of the node's cluster, or an empty string if it is unknown. */
         String clusterId() {
             return view.map(ClusterView::clusterId).orElse("");
+        }
+
+        /** Returns the health of the cluster as the node sees it. */
+        Optional<ClusterHealth> health() {
+            return view.map(ClusterView::members)
+                    .map(
+                            all ->
+                                    progress.isPresent()
+                                            ? new ClusterHealth(all, progress.get())
+                                            : new ClusterHealth(all));
         }
 
         /** Returns when the node started, to the second. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
+import io.raftlock.server.metrics.ClusterHealth;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +80,23 @@ final class CheckCommand implements Callable<Integer> {
                 Thread.sleep(PAUSE.toMillis());
                 StatusReport now = probe.ask(endpoints);
                 Optional<String> obstacle = new Redundancy(before, now).obstacle(find(now));
+                boolean isOver = System.nanoTime() - startNanos >= wait.toNanos();
+                if (obstacle.isEmpty() || isOver) {
+                    now.health()
+                            .flatMap(ClusterHealth::unavailability)
+                            .ifPresent(
+                                    why ->
+                                            output.err()
+                                                    .println(
+                                                            "degraded: cannot grant locks: "
+                                                                    + why));
+                }
                 if (obstacle.isEmpty()) {
                     output.print(
                             json(obstacle), name + " has caught up, and one more node may stop");
                     return ExitCode.OK;
                 }
-                if (System.nanoTime() - startNanos >= wait.toNanos()) {
+                if (isOver) {
                     progress.last(obstacle.get());
                     output.printIfJson(json(obstacle));
                     return now.leader().isEmpty() && now.split().isEmpty()

@@ -35,6 +35,8 @@ import java.util.stream.Collectors;
 
 /** What the commands have in common that found a new cluster in the place of a lost one. */
 final class FoundingOptions {
+    private static final Duration MAX_GRACE = Duration.ofDays(30);
+
     private final Map<String, String> environment;
 
     @Option(
@@ -58,6 +60,14 @@ final class FoundingOptions {
                     "Continue even if a member's address accepts connections without responding,"
                             + " as a proxy in front of a dead node does.")
     private boolean ignoresUnresponsive;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "DURATION",
+            converter = StatusCommand.TimeConverter.class,
+            description =
+                    "How long the new cluster grants nothing, such as 10m. Choose the longest session TTL or detached hold that your applications use. It cannot be shorter than the default, which covers the TTLs in the copy.")
+    private @Nullable Duration grace;
 
     /** What is left of the lost cluster, and when that was saved. */
     record Copy(Snapshot state, long highestToken, Instant saved) {}
@@ -158,9 +168,26 @@ final class FoundingOptions {
         }
     }
 
-    /** Lists what the new cluster gets from the copy. */
-    static void list(Copy copy, Output output) {
-        new RestoredContents(copy.state()).lines().forEach(output.prose()::println);
+    /** Returns the grace period of the new cluster. */
+    long graceMillis(Founder founder, Copy copy) throws NodeStartException {
+        Duration least = Duration.ofMillis(founder.graceMillis(copy.state()));
+        if (grace != null && (grace.compareTo(least) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "--grace: found %s, expected at least %s, which earlier leases may last, and at most %s"
+                            .formatted(
+                                    DurationText.format(grace),
+                                    DurationText.format(least),
+                                    DurationText.format(MAX_GRACE)));
+        }
+        return (grace == null ? least : grace).toMillis();
+    }
+
+    /** Lists what the new cluster gets from the copy, and which holders it does not wait for. */
+    static void list(Copy copy, long graceMillis, Output output) {
+        RestoredContents contents = new RestoredContents(copy.state());
+        contents.lines().forEach(output.prose()::println);
+        output.prose().println(contents.notCoveredBy(graceMillis));
         output.prose().flush();
     }
 
@@ -190,10 +217,14 @@ final class FoundingOptions {
 
     /** Writes the new data directory, and says what to do next. */
     static void found(
-            ServerConfig config, Founder founder, Copy copy, long epochBase, Output output)
+            ServerConfig config,
+            Founder founder,
+            Copy copy,
+            long epochBase,
+            long graceMillis,
+            Output output)
             throws NodeStartException {
-        long graceMillis = founder.graceMillis(copy.state());
-        Optional<Path> kept = founder.found(copy.state(), epochBase);
+        Optional<Path> kept = founder.found(copy.state(), epochBase, graceMillis);
         PrintWriter out = output.prose();
         out.printf(
                 "Node %s can start now, as the first member of a new cluster %s:%n",
@@ -202,8 +233,7 @@ final class FoundingOptions {
         kept.ifPresent(old -> out.printf("- the previous data is in %s%n", old));
         out.printf("- tokens start above %d%n", epochBase);
         out.printf(
-                "- clients can open sessions %s after the start, when all earlier leases have"
-                        + " expired%n",
+                "- clients can open sessions %s after the start, when the grace period is over%n",
                 DurationText.format(Duration.ofMillis(graceMillis)));
         String others = others(config);
         if (!others.isEmpty()) {

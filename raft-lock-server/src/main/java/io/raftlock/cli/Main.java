@@ -80,7 +80,9 @@ public final class Main {
         Locale.setDefault(Locale.ROOT);
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8));
         StandardOutput output = StandardOutput.install();
-        if (!isCommand("server", args)) {
+        if (isCommand("server", args)) {
+            QueuedAppender.install();
+        } else {
             // A node's Logback configuration must not mix log lines into a result.
             System.setOut(System.err);
             setUpForCommand();

@@ -67,12 +67,13 @@ final class RecoverCommand implements Callable<Integer> {
                     new FoundingOptions.Copy(
                             saved.state(), saved.state().highestToken(), saved.lastWritten());
             long epochBase = given.epochBase(copy);
+            long graceMillis = given.graceMillis(founder, copy);
             describe(config, saved, output.prose());
-            FoundingOptions.list(copy, output);
+            FoundingOptions.list(copy, graceMillis, output);
             if (!yes) {
                 confirm(node, given);
             }
-            FoundingOptions.found(config, founder, copy, epochBase, output);
+            FoundingOptions.found(config, founder, copy, epochBase, graceMillis, output);
             return ExitCode.OK;
         } catch (BackupException | NodeStartException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));

@@ -69,6 +69,11 @@ record Redundancy(StatusReport before, StatusReport now) {
         if (state.isPresent() && state.get() != MemberState.VOTER) {
             return Optional.of("is %s".formatted(state.get()));
         }
+        if (now.health()
+                .filter(health -> health.progress().behind().contains(node.name()))
+                .isPresent()) {
+            return Optional.of("is stalled or far behind");
+        }
         long applied = ((Answer.Up) node).status().appliedIndex();
         return applied >= leaderApplied()
                 ? Optional.empty()

@@ -61,13 +61,14 @@ final class RestoreCommand implements Callable<Integer> {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
+                long graceMillis = given.graceMillis(founder, copy);
                 given.requireNoneRunning(node, output);
                 if (!ignoresBackupMembers) {
                     given.requireNoneRunning(node, backup.state(), output);
                 }
                 output.prose().printf("The backup was taken at %s.%n", backup.taken());
-                FoundingOptions.list(copy, output);
-                FoundingOptions.found(config, founder, copy, epochBase, output);
+                FoundingOptions.list(copy, graceMillis, output);
+                FoundingOptions.found(config, founder, copy, epochBase, graceMillis, output);
                 return ExitCode.OK;
             }
         } catch (BackupException | NodeStartException refused) {

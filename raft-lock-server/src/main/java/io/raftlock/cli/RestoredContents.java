@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.json.LockJson;
 import io.raftlock.protocol.Quota;
+import io.raftlock.server.config.DurationText;
 import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
@@ -12,6 +13,7 @@ import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.Survivors;
 import io.raftlock.server.lock.User;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -49,6 +51,24 @@ final class RestoredContents {
                 line("reservations", reservations, RestoredContents::text),
                 line("latches", latches, RestoredContents::text),
                 line("semaphores", semaphores, RestoredContents::text));
+    }
+
+    /** Says which holders may outlast the grace period. */
+    String notCoveredBy(long graceMillis) {
+        long longestMillis =
+                copy.locks().stream()
+                        .flatMap(lock -> lock.holds().stream())
+                        .filter(hold -> hold.isReservation() && hold.deadlineMillis() > 0)
+                        .mapToLong(hold -> hold.deadlineMillis() - hold.sinceMillis())
+                        .max()
+                        .orElse(0);
+        return "The grace period of %s does not cover longer session TTLs or detached holds (such as ShedLock's) that began after this copy%s. If applications use any, choose a longer period with --grace, or wait that long before you start the node."
+                .formatted(
+                        DurationText.format(Duration.ofMillis(graceMillis)),
+                        longestMillis > graceMillis
+                                ? ", and the copy has a detached hold of "
+                                        + LockText.time(longestMillis)
+                                : "");
     }
 
     private static <T> String line(String label, List<T> all, Function<T, String> text) {

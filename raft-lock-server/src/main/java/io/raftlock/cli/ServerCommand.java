@@ -7,6 +7,7 @@ import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.LogLevel;
 import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 
@@ -68,11 +69,7 @@ final class ServerCommand implements Callable<Integer> {
             if (isCheck) {
                 return check();
             }
-            ignoreHangup();
-            NodeConfig checked = configure();
-            checked.server().warnings().forEach(LOG::warn);
-            start(checked).awaitStop();
-            return exitCode;
+            return serve();
         } catch (NodeStartException cannotStart) {
             Objects.requireNonNull(spec)
                     .commandLine()
@@ -81,6 +78,18 @@ final class ServerCommand implements Callable<Integer> {
             return cannotStart.getCause() instanceof NodeRemovedException
                     ? ExitCode.REMOVED
                     : ExitCode.CANNOT_START;
+        }
+    }
+
+    private int serve() throws NodeStartException {
+        try {
+            ignoreHangup();
+            NodeConfig checked = configure();
+            checked.server().warnings().forEach(LOG::warn);
+            start(checked).awaitStop();
+            return exitCode;
+        } finally {
+            LogQueue.SHARED.flush();
         }
     }
 
@@ -164,7 +173,7 @@ final class ServerCommand implements Callable<Integer> {
             return;
         }
         LOG.error("cannot go on and ends at once: {}", what, cause);
-        Runtime.getRuntime().halt(ExitCode.FATAL);
+        halt(ExitCode.FATAL);
     }
 
     /**
@@ -182,7 +191,7 @@ final class ServerCommand implements Callable<Integer> {
         if (node != null) {
             close(node);
         }
-        Runtime.getRuntime().halt(exitCode);
+        halt(exitCode);
     }
 
     /**
@@ -202,6 +211,14 @@ final class ServerCommand implements Callable<Integer> {
             LOG.warn(
                     "the node has not stopped within {} s: ending the process",
                     STOP_LIMIT.toSeconds());
+        }
+    }
+
+    private static void halt(int code) {
+        try {
+            LogQueue.SHARED.flush();
+        } finally {
+            Runtime.getRuntime().halt(code);
         }
     }
 }

@@ -102,11 +102,18 @@ final class StatusProbe implements AutoCloseable {
                 askForMore(endpoint, new Request.DescribeMembership(), Membership.class);
         CompletableFuture<Optional<ClusterView>> view =
                 askForMore(endpoint, new Request.DescribeCluster(), ClusterView.class);
-        // Afterwards, so that its TLS handshake does not use up the time of the others.
+        // Afterwards, so that their TLS handshakes do not use up the time of the others.
         CompletableFuture<Optional<NodeInfo>> info =
                 status.thenCompose(
                         answer -> askForMore(endpoint, new Request.DescribeNode(), NodeInfo.class));
-        return CompletableFuture.allOf(status, members, membership, view, info)
+        CompletableFuture<Optional<Response.Progress>> progress =
+                status.thenCompose(
+                        answer ->
+                                askForMore(
+                                        endpoint,
+                                        new Request.DescribeProgress(),
+                                        Response.Progress.class));
+        return CompletableFuture.allOf(status, members, membership, view, info, progress)
                 .<Answer>thenApply(
                         all ->
                                 status.join() instanceof NodeStatus node
@@ -116,7 +123,8 @@ final class StatusProbe implements AutoCloseable {
                                                 members.join(),
                                                 membership.join(),
                                                 view.join(),
-                                                info.join())
+                                                info.join(),
+                                                progress.join())
                                         : new Answer.Down(endpoint, FailureText.of(status.join())))
                 .exceptionally(
                         failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));

@@ -1,6 +1,5 @@
 package io.raftlock.cli;
 
-import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.server.metrics.ClusterHealth;
@@ -80,18 +79,19 @@ record StatusReport(List<Answer> answers) {
      * reachable. Empty without a leader.
      */
     Optional<ClusterHealth> health() {
-        return leader().flatMap(leader -> viewOf(leader.source()).or(this::ownView))
-                .map(ClusterHealth::new);
+        return leader().flatMap(
+                        leader ->
+                                healthSeenBy(leader.source())
+                                        .or(() -> ownView().map(ClusterHealth::new)));
     }
 
-    private Optional<List<MemberView>> viewOf(String id) {
+    private Optional<ClusterHealth> healthSeenBy(String id) {
         return answers.stream()
                 .flatMap(
                         node ->
                                 node instanceof Answer.Up up && up.name().equals(id)
-                                        ? up.view().stream()
+                                        ? up.health().stream()
                                         : Stream.empty())
-                .map(ClusterView::members)
                 .findFirst();
     }
 

@@ -1,5 +1,6 @@
 package io.raftlock.host;
 
+import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.raft.engine.ElectionNoise;
 
 import org.jspecify.annotations.Nullable;
@@ -82,11 +83,12 @@ final class HostLogger extends LegacyAbstractLogger {
             @Nullable Throwable thrown) {
         String text = MessageFormatter.basicArrayFormat(message, arguments);
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        boolean isWarning = level.toInt() >= Level.WARN.toInt();
         boolean isNoise =
-                level.toInt() >= Level.WARN.toInt()
-                        && noise.contains(name, String.valueOf(message), () -> text, nowMillis);
+                isWarning && noise.contains(name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
-            program.atLevel(level).setCause(thrown).log(text);
+            LogQueue.SHARED.submit(
+                    name, isWarning, () -> program.atLevel(level).setCause(thrown).log(text));
         }
     }
 

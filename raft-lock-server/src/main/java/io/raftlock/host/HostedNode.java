@@ -5,6 +5,7 @@ import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
 import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
@@ -143,6 +144,7 @@ public final class HostedNode {
                 config.server().nodeId(),
                 what,
                 cause);
+        LogQueue.SHARED.flush();
         failed.accept(what, cause);
     }
 
@@ -184,6 +186,7 @@ public final class HostedNode {
                     "node {} has not stopped yet, and is still shutting down",
                     config.server().nodeId());
         }
+        LogQueue.SHARED.flush();
     }
 
     private void stop() {

@@ -43,6 +43,8 @@ final class Administrator implements Administration {
                     new Response.Membership(members.version(), MemberViews.describe(members)));
         } else if (request instanceof Request.DescribeCluster) {
             answer.accept(group.view());
+        } else if (request instanceof Request.DescribeProgress) {
+            answer.accept(group.progress());
         } else if (request instanceof Request.ChangeMembership change) {
             change(change.change(), answer);
         } else if (request instanceof Request.ReadBackup read) {

@@ -1,10 +1,9 @@
 package io.raftlock.server;
 
-import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.admin.AdminPages;
-import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.raft.storage.DiskSpace;
@@ -17,7 +16,7 @@ final class NodePages implements AdminPages {
     private final String nodeId;
     private final ReplicatedLog log;
     private final Supplier<DiskSpace> disk;
-    private final Supplier<ClusterView> view;
+    private final Supplier<ClusterHealth> cluster;
     private final ServerMetrics metrics;
     private final Supplier<Optional<String>> exposure;
 
@@ -28,14 +27,14 @@ final class NodePages implements AdminPages {
             String nodeId,
             ReplicatedLog log,
             Supplier<DiskSpace> disk,
-            Supplier<ClusterView> view,
+            Supplier<ClusterHealth> cluster,
             ServerMetrics metrics,
             Supplier<Optional<String>> exposure) {
         this.exposure = exposure;
         this.nodeId = nodeId;
         this.log = log;
         this.disk = disk;
-        this.view = view;
+        this.cluster = cluster;
         this.metrics = metrics;
     }
 
@@ -59,14 +58,13 @@ final class NodePages implements AdminPages {
     private Health serving(String text) {
         DiskSpace space = disk.get();
         StringBuilder line = new StringBuilder(text);
-        if (log.read(LockStateMachine::isInGracePeriod)) {
-            line.append(
-                    "; degraded: the cluster was restored, and opens no sessions until its grace period is over");
+        if (LogQueue.SHARED.isDropping()) {
+            line.append("; degraded: the log output is blocked, so lines are dropped");
         }
         if (space.isLow()) {
             line.append("; degraded: disk space is low, %s free".formatted(space.free()));
         }
-        for (String warning : new ClusterHealth(view.get().members()).warnings()) {
+        for (String warning : cluster.get().warnings()) {
             line.append("; degraded: ").append(warning);
         }
         exposure.get().ifPresent(each -> line.append("; insecure: ").append(each));

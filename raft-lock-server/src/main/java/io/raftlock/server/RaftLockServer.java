@@ -11,6 +11,7 @@ import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.RedisConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.metrics.ActivityRecorder;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.FrontEnd;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * A node. Creates its parts and connects them; no other class sees them all.
@@ -92,7 +94,7 @@ public final class RaftLockServer implements AutoCloseable {
                         listener::acceptedConnections,
                         listener::refusedBusy);
         metrics.watch(group.metrics());
-        metrics.watchMembers(config.cluster(), group::view);
+        metrics.watchMembers(config.cluster(), group::view, this::clusterHealth);
         metrics.showStateLimit(stateLimitBytes);
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
@@ -103,10 +105,14 @@ public final class RaftLockServer implements AutoCloseable {
                         config.nodeId(),
                         group,
                         group::diskSpace,
-                        group::view,
+                        this::clusterHealth,
                         metrics,
                         () -> Exposure.of(whole, group));
         pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);
+    }
+
+    private ClusterHealth clusterHealth() {
+        return new ClusterHealth(group.view().members(), group.progress());
     }
 
     private static AdminPages withCertificates(
@@ -171,7 +177,7 @@ public final class RaftLockServer implements AutoCloseable {
         }
         Administrator administrator = new Administrator(config, group, description, backups);
         if (config.apiAddress().isPresent()) {
-            openApi(config.apiAddress().get(), administrator);
+            openApi(config.apiAddress().get());
         }
         if (redisConfig.address().isPresent()) {
             openRedis(redisConfig.address().get());
@@ -188,6 +194,9 @@ public final class RaftLockServer implements AutoCloseable {
         // status.
         listener.open(frontEnd);
         exposure.warn();
+        group.watchService(
+                Stream.concat(Stream.of(tickLoop), listener.threads().stream()).toList(),
+                stateLimitBytes);
         group.start(
                 new NodeEvents(service, metrics),
                 EntryObserver.onClassPath(),
@@ -234,9 +243,9 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    private void openApi(HostPort address, Administrator administrator) throws NodeStartException {
+    private void openApi(HostPort address) throws NodeStartException {
         activity = metrics.recordActivity(group.metrics());
-        api = new ApiListener(config, new NodeForApi(gatewayNode(), administrator, activity), tls);
+        api = new ApiListener(config, new NodeForApi(gatewayNode(), group, activity), tls);
         try {
             api.open(resolved("api-address", address));
         } catch (IOException failure) {

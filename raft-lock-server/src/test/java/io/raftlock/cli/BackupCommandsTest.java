@@ -142,6 +142,33 @@ class BackupCommandsTest {
     }
 
     @Test
+    void aLongerGracePeriodCanBeChosenAndIsReported() throws Exception {
+        Path config = config("first", "n1");
+        String backup = folder.resolve("locks.backup").toString();
+        try (RaftLockServer node = start(config);
+                RaftLockClient client = client()) {
+            client.lock("job").acquire().detach(Duration.ofHours(8));
+            assertThat(run("backup", backup, "--config", config.toString())).isZero();
+        }
+        Path second = config("second", "n1");
+        assertThat(run("restore", backup, "--grace", "9s", "--config", second.toString()))
+                .isEqualTo(2);
+        assertThat(program.err()).contains("--grace: found 9s, expected at least 10s");
+
+        assertThat(run("restore", backup, "--grace", "1h", "--config", second.toString())).isZero();
+        assertThat(program.out())
+                .contains("1h does not cover", "has a detached hold of 8", "sessions 1h after");
+        try (RaftLockServer node = start(second)) {
+            assertThat(run("status", "--wait", "30s", "--config", second.toString())).isZero();
+            String report = "cannot grant locks: .* grace period is over in 3[56]\\d\\d s";
+            assertThat(program.out()).containsPattern(report);
+            assertThat(node.health().text()).containsPattern(report);
+            assertThat(run("check", "n1", "--wait", "30s", "--config", second.toString())).isZero();
+            assertThat(program.err()).containsPattern(report);
+        }
+    }
+
+    @Test
     void forceReplacesNeitherALinkNorADirectory() throws Exception {
         Path config = config("data", "n1");
         Path link = Files.createSymbolicLink(folder.resolve("latest"), folder.resolve("missing"));

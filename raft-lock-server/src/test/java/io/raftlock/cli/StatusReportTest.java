@@ -286,6 +286,7 @@ class StatusReportTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.of(view),
+                                Optional.empty(),
                                 Optional.empty()));
         assertThat(StatusText.render(report))
                 .contains("degraded: failure tolerance is 0 instead of 1 (n3 is unreachable)")

@@ -8,8 +8,8 @@ import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
-import io.raftlock.server.raft.membership.MemberViews;
 import io.raftlock.server.raft.storage.DiskSpace;
 
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class NodePagesTest {
                 "n1",
                 log,
                 () -> disk,
-                () -> MemberViews.NONE,
+                () -> new ClusterHealth(List.of()),
                 new ServerMetrics(log, disk::freeBytes, () -> 0, () -> 0, () -> 42),
                 () -> exposure);
     }

@@ -9,6 +9,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.ConnectionLimit;
+import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.HttpRules;
 import io.raftlock.server.wire.Sockets;
@@ -29,7 +30,8 @@ public final class AdminListener implements AutoCloseable {
 
     /** Trusts nobody: this port asks for no credentials. */
     private final ConnectionLimit limit =
-            new ConnectionLimit(MAX_CONNECTIONS, AdminConnection.CLOSED);
+            new ConnectionLimit(
+                    MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.FOR_MONITORING::admit);
 
     /**
      * Binds the port and serves it.
@@ -59,7 +61,7 @@ public final class AdminListener implements AutoCloseable {
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
         if (!limit.admit(channel, System.nanoTime())) {
             AdminConnection.CLOSED.close(
-                    channel, "%d connections are already open".formatted(MAX_CONNECTIONS));
+                    channel, "%d connections are already open".formatted(limit.count()));
             return;
         }
         HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);

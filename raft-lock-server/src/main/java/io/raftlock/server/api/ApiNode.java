@@ -13,6 +13,9 @@ public interface ApiNode {
     /** Returns the id of the cluster, and which of its members this node reaches. */
     CompletableFuture<Response.ClusterView> cluster();
 
+    /** Returns whether the cluster can grant locks. */
+    Response.Progress progress();
+
     /** Returns what the node has measured since that time of day. */
     Activity activity(long afterMillis);
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server.api;
 
 import io.netty.channel.Channel;
+import io.raftlock.server.wire.FileDescriptors;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,7 +24,7 @@ final class Connections {
 
     /** Counts a new connection, or returns false if there is no room for it. */
     boolean admit(Channel channel) {
-        if (open.size() >= most) {
+        if (open.size() >= most || !FileDescriptors.FOR_CLIENTS.admit(channel)) {
             if (idle.isEmpty()) {
                 return false;
             }

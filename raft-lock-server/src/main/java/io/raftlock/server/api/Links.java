@@ -6,6 +6,7 @@ import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.Link;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.wire.FileDescriptors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,8 @@ final class Links {
         if (known != null) {
             return known;
         }
-        if (links.size() >= most) {
+        if (links.size() >= most
+                || (!leadership.leading() && !FileDescriptors.FOR_CLIENTS.tryTake())) {
             links.values().stream()
                     .filter(Link::isIdle)
                     .findFirst()

@@ -40,18 +40,20 @@ final class NodeEndpoints {
                 Endpoint.get("/v1/activity", this::activity, "after"));
     }
 
-    /** Says no more than the status does, since pages of any site can read it. */
+    /** Gives no reasons, since pages of any site can read it. */
     private CompletableFuture<ObjectNode> health() {
         if (!node.gateway().leadership().isServing(config.nodeId())) {
             throw new ApiError(
                     ApiError.Code.NO_LEADER, "this node knows of no leader: use another node");
         }
-        return CompletableFuture.completedFuture(Replies.object().put("healthy", true));
+        boolean canGrant = new ClusterHealth(List.of(), node.progress()).unavailability().isEmpty();
+        return CompletableFuture.completedFuture(
+                Replies.object().put("healthy", true).put("canGrant", canGrant));
     }
 
     private ObjectNode cluster(Response.ClusterView view) {
         Leadership leadership = node.gateway().leadership();
-        ClusterHealth health = new ClusterHealth(view.members());
+        ClusterHealth health = new ClusterHealth(view.members(), node.progress());
         ObjectNode json =
                 Replies.object()
                         .put("name", config.cluster())
@@ -63,6 +65,7 @@ final class NodeEndpoints {
                                 "leader",
                                 leadership.leaderId().isEmpty() ? null : leadership.leaderId())
                         .put("hasAdminSecret", config.adminSecret().isPresent())
+                        .put("canGrant", health.unavailability().isEmpty())
                         .put("failureTolerance", health.failureTolerance())
                         .put("configuredFailureTolerance", health.configuredFailureTolerance());
         health.warnings().forEach(json.putArray("warnings")::add);

@@ -61,8 +61,8 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
-     * Returns the grace period of the new cluster. If the node's own cluster is still in one, all
-     * of that counts, as it would have begun again with the node's next start.
+     * Returns the shortest grace period of the new cluster. If the node's own cluster is still in
+     * one, all of that counts, as it would have begun again with the node's next start.
      */
     public long graceMillis(Snapshot copy) throws NodeStartException {
         long unfinished =
@@ -78,14 +78,21 @@ public final class Founder implements AutoCloseable {
      *
      * @param copy the last known state of the lost cluster
      * @param epochBase see {@link FirstState#epochBase}
+     * @param graceMillis at least {@link #graceMillis}
      * @return where the data of before is kept, if there was any
      */
-    public Optional<Path> found(Snapshot copy, long epochBase) throws NodeStartException {
+    public Optional<Path> found(Snapshot copy, long epochBase, long graceMillis)
+            throws NodeStartException {
         Member self = member(config.self());
         long tokenLead = Math.max(0, epochBase - FirstState.tokensBefore(Instant.now()));
-        Founding founding = Founding.of(self, epochBase, graceMillis(copy), tokenLead);
+        Founding founding = Founding.of(self, epochBase, graceMillis, tokenLead);
         Snapshot first =
-                FirstState.of(copy, epochBase, FirstFiles.INDEX, membership(founding.disk()));
+                FirstState.of(
+                        copy,
+                        epochBase,
+                        FirstFiles.INDEX,
+                        membership(founding.disk()),
+                        graceMillis);
         return directory.replace(
                 new FirstFiles(config.cluster(), self, founding.membershipText(), first));
     }

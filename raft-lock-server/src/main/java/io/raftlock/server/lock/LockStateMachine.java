@@ -351,7 +351,12 @@ public final class LockStateMachine {
 
     /** Whether the cluster was restored, and opens no sessions yet. */
     public boolean isInGracePeriod() {
-        return clockMillis < epoch.graceEndMillis();
+        return graceLeftMillis() > 0;
+    }
+
+    /** Returns what is left of the grace period after a restore, or 0. */
+    public long graceLeftMillis() {
+        return Math.max(0, epoch.graceEndMillis() - clockMillis);
     }
 
     /** Returns what is added to every token and session id; 0 if the cluster was never restored. */

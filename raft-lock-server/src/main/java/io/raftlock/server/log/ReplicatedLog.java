@@ -29,6 +29,11 @@ public interface ReplicatedLog extends LeaderLog {
     /** Returns what this node knows of the leader. May be out of date. */
     Leadership leadership();
 
+    /** Returns the Raft term, which also rises with elections that nobody wins. */
+    default long currentTerm() {
+        return leadership().term();
+    }
+
     /**
      * Returns the raft addresses of the members in the log, as {@code host:port}, in order; none
      * before the start. May wait for a write of the engine.

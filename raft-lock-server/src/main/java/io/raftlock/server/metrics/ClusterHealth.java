@@ -1,16 +1,36 @@
 package io.raftlock.server.metrics;
 
 import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.MemberView;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How many more nodes of a cluster may fail, and what is wrong with its members. */
-public record ClusterHealth(List<MemberView> members) {
+/** Whether a cluster can grant locks, how many more nodes may fail, and what is wrong with them. */
+public record ClusterHealth(List<MemberView> members, Response.Progress progress) {
     public ClusterHealth {
         members = List.copyOf(members);
+    }
+
+    /** Describes a cluster of an older version, which does not report its progress. */
+    public ClusterHealth(List<MemberView> members) {
+        this(members, new Response.Progress("", 0, List.of()));
+    }
+
+    /** Returns why the cluster cannot grant a lock now, if that is so. */
+    public Optional<String> unavailability() {
+        if (!progress.obstacle().isEmpty()) {
+            return Optional.of(progress.obstacle());
+        }
+        long seconds = (progress.graceLeftMillis() + 999) / 1_000;
+        return seconds == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "the cluster was restored, and opens no sessions until its grace period is over in %d s"
+                                .formatted(seconds));
     }
 
     public int voters() {
@@ -24,8 +44,9 @@ public record ClusterHealth(List<MemberView> members) {
 
     /** Returns how many more voters may fail before the majority is lost. */
     public int failureTolerance() {
-        int reachable = (int) voting().filter(MemberView::isReachable).count();
-        return Math.max(0, reachable - (voters() / 2 + 1));
+        int working =
+                (int) voting().filter(member -> member.isReachable() && !isBehind(member)).count();
+        return Math.max(0, working - (voters() / 2 + 1));
     }
 
     /** Returns the failure tolerance when all members run and the current change is complete. */
@@ -39,10 +60,12 @@ public record ClusterHealth(List<MemberView> members) {
     }
 
     /**
-     * Returns a sentence for a reduced failure tolerance, and one for each disputed client address.
+     * Returns a sentence for a cluster that cannot grant locks, one for a reduced failure
+     * tolerance, and one for each disputed client address.
      */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
+        unavailability().ifPresent(why -> warnings.add("cannot grant locks: " + why));
         if (failureTolerance() < configuredFailureTolerance()) {
             warnings.add(
                     "failure tolerance is %d instead of %d (%s)"
@@ -51,9 +74,7 @@ public record ClusterHealth(List<MemberView> members) {
                                     configuredFailureTolerance(),
                                     String.join(
                                             ", ",
-                                            members.stream()
-                                                    .flatMap(ClusterHealth::absence)
-                                                    .toList())));
+                                            members.stream().flatMap(this::absence).toList())));
         }
         warnings.addAll(addressMismatches());
         return warnings;
@@ -85,13 +106,23 @@ public record ClusterHealth(List<MemberView> members) {
                         member.member().addresses().client());
     }
 
-    private static Stream<String> absence(MemberView member) {
+    private boolean isBehind(MemberView member) {
+        return progress.behind().contains(member.member().addresses().id());
+    }
+
+    private Stream<String> absence(MemberView member) {
         String id = member.member().addresses().id();
         return switch (state(member)) {
             case AWAITED -> Stream.of(id + " has not joined yet");
             case JOINING -> Stream.of(id + " is not a voter yet");
-            case VOTER, LEAVING ->
-                    member.isReachable() ? Stream.empty() : Stream.of(id + " is unreachable");
+            case VOTER, LEAVING -> {
+                if (!member.isReachable()) {
+                    yield Stream.of(id + " is unreachable");
+                }
+                yield isBehind(member)
+                        ? Stream.of(id + " is stalled or far behind")
+                        : Stream.empty();
+            }
         };
     }
 

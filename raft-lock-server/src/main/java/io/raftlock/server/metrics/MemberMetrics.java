@@ -9,14 +9,15 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftlock.protocol.Response.ClusterView;
 
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of the cluster's members, as this node sees them.
  *
  * @param name of the cluster, as configured
  */
-record MemberMetrics(String name, Supplier<ClusterView> view) implements MeterBinder {
+record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHealth> health)
+        implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         gauge(registry, "raftlock.voters", "Members that vote", ClusterHealth::voters);
@@ -39,15 +40,25 @@ record MemberMetrics(String name, Supplier<ClusterView> view) implements MeterBi
                 registry,
                 "raftlock.client.address.mismatches",
                 "Members whose configuration has a client address that differs from the cluster's",
-                health -> health.addressMismatches().size());
+                now -> now.addressMismatches().size());
+        gauge(
+                registry,
+                "raftlock.can.grant",
+                "1 while the cluster can grant locks, as this node sees it",
+                now -> now.unavailability().isEmpty() ? 1 : 0);
+        gauge(
+                registry,
+                "raftlock.grace.remaining.seconds",
+                "What is left of the grace period after a restore",
+                now -> (double) now.progress().graceLeftMillis() / 1e3);
     }
 
     private void gauge(
             MeterRegistry registry,
             String metric,
             String help,
-            ToIntFunction<ClusterHealth> value) {
-        Gauge.builder(metric, () -> value.applyAsInt(new ClusterHealth(view.get().members())))
+            ToDoubleFunction<ClusterHealth> value) {
+        Gauge.builder(metric, () -> value.applyAsDouble(health.get()))
                 .description(help)
                 .register(registry);
     }

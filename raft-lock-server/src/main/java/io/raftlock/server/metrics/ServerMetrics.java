@@ -24,6 +24,7 @@ import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.StoredEntry;
 import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.logging.LogQueue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ public final class ServerMetrics implements AutoCloseable {
                 .description("Always 1; the label has the version")
                 .tag("version", VERSION)
                 .register(registry);
-        gauge("raftlock.term", "Current term", log, node -> node.leadership().term());
+        gauge("raftlock.term", "Current term", log, ReplicatedLog::currentTerm);
         state("raftlock.applied.index", "Last log index applied", log, s -> s.appliedIndex());
         state("raftlock.sessions", "Open sessions", log, s -> s.sessionCount());
         state("raftlock.holds", "Locks held", log, s -> s.holdCount());
@@ -124,6 +125,10 @@ public final class ServerMetrics implements AutoCloseable {
                 "raftlock.refused.busy",
                 "Requests refused with BUSY since the start",
                 metrics -> metrics.refusedBusy.getAsLong());
+        sinceStart(
+                "raftlock.log.lines.dropped",
+                "Log lines dropped because the log output was too slow",
+                metrics -> (double) LogQueue.SHARED.dropped());
         registerLocks();
         registerStored();
         new JvmMemoryMetrics().bindTo(registry);
@@ -191,8 +196,9 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /** Adds the metrics of the members of the cluster with that name. */
-    public void watchMembers(String cluster, Supplier<ClusterView> view) {
-        MemberMetrics members = new MemberMetrics(cluster, view);
+    public void watchMembers(
+            String cluster, Supplier<ClusterView> view, Supplier<ClusterHealth> health) {
+        MemberMetrics members = new MemberMetrics(cluster, view, health);
         register(members);
         collect(members::cluster);
     }

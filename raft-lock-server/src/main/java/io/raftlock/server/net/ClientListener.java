@@ -13,6 +13,7 @@ import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
 import io.raftlock.server.wire.ConnectionLimit;
+import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.Sockets;
 
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -61,7 +65,9 @@ public final class ClientListener implements AutoCloseable {
     public ClientListener(int maxConnections, @Nullable TlsPort tls) {
         this.maxConnections = maxConnections;
         this.tls = tls;
-        limit = new ConnectionLimit(maxConnections, ClientHandler.CLOSED);
+        limit =
+                new ConnectionLimit(
+                        maxConnections, ClientHandler.CLOSED, FileDescriptors.FOR_CLIENTS::admit);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 
@@ -98,6 +104,13 @@ public final class ClientListener implements AutoCloseable {
         if (listening != null) {
             listening.config().setAutoRead(true);
         }
+    }
+
+    /** Returns the threads that read the requests of clients. */
+    public List<Executor> threads() {
+        List<Executor> threads = new ArrayList<>();
+        loops.forEach(threads::add);
+        return threads;
     }
 
     /** Returns how many connections are open. For any thread. */
@@ -142,12 +155,17 @@ public final class ClientListener implements AutoCloseable {
                                             refusedBusy::incrementAndGet,
                                             () -> limit.trust(channel))));
         } else {
-            warnOfLimit(channel, nowNanos);
+            boolean isAtLimit = limit.count() >= maxConnections;
+            if (isAtLimit) {
+                warnOfLimit(channel, nowNanos);
+            }
             if (mayAwaitRefusal(channel)) {
                 addHandlers(
                         channel,
                         new FirstRequestTimeout(),
-                        RefusedConnection.beyondLimit(maxConnections));
+                        isAtLimit
+                                ? RefusedConnection.beyondLimit(maxConnections)
+                                : RefusedConnection.withoutDescriptors());
             } else {
                 channel.close();
             }

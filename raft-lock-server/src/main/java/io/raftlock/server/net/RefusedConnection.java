@@ -25,6 +25,12 @@ final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> 
                 "this node accepts only TLS connections: configure TLS in the client");
     }
 
+    static RefusedConnection withoutDescriptors() {
+        return new RefusedConnection(
+                ErrorCode.BUSY,
+                "this node has no file descriptors for more connections: close clients, or raise its limit on open files");
+    }
+
     static RefusedConnection beyondLimit(int maxConnections) {
         return new RefusedConnection(
                 ErrorCode.BUSY,

@@ -161,7 +161,7 @@ public final class RequestRouter {
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
             case STATUS -> facts.status(status -> from.send(callId, status));
             case MEMBERS -> facts.members(members -> from.send(callId, members));
-            case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER ->
+            case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->
                     administration.handle(request, response -> from.send(callId, response));
             case DESCRIBE_NODE -> from.send(callId, facts.info());
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));

@@ -16,6 +16,7 @@ import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
 import io.raftlock.server.wire.ConnectionLimit;
+import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
@@ -53,7 +54,11 @@ public final class RedisListener implements AutoCloseable {
     public RedisListener(ServerConfig config, GatewayNode node, @Nullable NodeTls tls) {
         this.tls = tls == null ? null : tls.redisPort();
         int connections = config.limits().connections();
-        limit = new ConnectionLimit(Math.min(MAX_CONNECTIONS, connections), RedisConnection.CLOSED);
+        limit =
+                new ConnectionLimit(
+                        Math.min(MAX_CONNECTIONS, connections),
+                        RedisConnection.CLOSED,
+                        FileDescriptors.FOR_CLIENTS::admit);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
         long ttlMillis =

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Bounds the connections of a port, so that strangers cannot lock others out. A caller is a
@@ -25,12 +26,19 @@ public final class ConnectionLimit {
 
     private final int most;
     private final ConnectionLog log;
+    private final Predicate<Channel> hasDescriptor;
     private final Map<Channel, Place> places = new HashMap<>();
 
     /** By host, the oldest first. No set is empty. */
     private final Map<String, Set<Place>> strangers = new HashMap<>();
 
     public ConnectionLimit(int most, ConnectionLog log) {
+        this(most, log, channel -> true);
+    }
+
+    /** Creates a limit that is also reached when there is no file descriptor to spare. */
+    public ConnectionLimit(int most, ConnectionLog log, Predicate<Channel> hasDescriptor) {
+        this.hasDescriptor = hasDescriptor;
         this.most = most;
         this.log = log;
     }
@@ -40,7 +48,7 @@ public final class ConnectionLimit {
         Place place = new Place(channel, hostOf(channel), nowNanos);
         Place evicted = null;
         synchronized (this) {
-            if (places.size() == most) {
+            if (places.size() == most || !hasDescriptor.test(channel)) {
                 evicted = victimOf(place);
                 if (evicted == null) {
                     return false;
@@ -55,7 +63,7 @@ public final class ConnectionLimit {
             log.close(
                     evicted.channel(),
                     "all %d connections are in use, and this one is unauthenticated"
-                            .formatted(most));
+                            .formatted(count()));
         }
         return true;
     }

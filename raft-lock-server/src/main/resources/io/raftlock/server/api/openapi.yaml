@@ -571,6 +571,7 @@ components:
         leader: {type: [string, "null"]}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
         hasAdminSecret: {type: boolean}
+        canGrant: {type: boolean, description: "Whether the cluster can grant locks now; if not, the first warning says why"}
         clusterId: {type: [string, "null"], description: "Random id of the cluster; null until the node is a member"}
         failureTolerance: {type: integer, description: "How many more voters may fail, as this node sees it"}
         configuredFailureTolerance: {type: integer, description: "The failure tolerance when all members are running voters"}
@@ -581,6 +582,7 @@ components:
       additionalProperties: true
       properties:
         healthy: {type: boolean}
+        canGrant: {type: boolean, description: "Whether the cluster can grant locks now"}
     Activity:
       type: object
       required: [version, nowMillis, peers, samples]

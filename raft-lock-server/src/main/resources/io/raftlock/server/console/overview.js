@@ -49,6 +49,8 @@ const isDown = ({ id, state, reachable }, peers) => state !== 'AWAITED' && (reac
 /** Returns banners for what is wrong with the cluster, or null. */
 export function trouble({ cluster, peers }) {
     const down = cluster.members.filter((member) => isDown(member, peers)).map(({ id }) => id);
+    const warnings = [...cluster.warnings];
+    const obstacle = cluster.canGrant === false && warnings.shift();
     const banners = [
         !cluster.leader &&
             banner(
@@ -56,14 +58,15 @@ export function trouble({ cluster, peers }) {
                 `${cluster.node} knows of no leader.`,
                 'An election is under way, a majority is down, or this node is cut off.',
             ),
+        cluster.leader && obstacle && banner('bad', 'Unavailable.', sentence(obstacle)),
         down.length > 0 && banner('warn', `${cluster.node} cannot reach ${down.join(', ')}.`, outlook(cluster)),
-        ...cluster.warnings.map((warning) => banner('warn', 'Warning.', sentence(warning))),
+        ...warnings.map((warning) => banner('warn', 'Warning.', sentence(warning))),
     ].filter(Boolean);
     return banners.length > 0 ? banners : null;
 }
 
-function outlook({ leader, failureTolerance }) {
-    if (!leader) return null;
+function outlook({ leader, canGrant, failureTolerance }) {
+    if (!leader || canGrant === false) return null;
     return failureTolerance > 0 ? 'Locks are still granted.' : 'One more failure may stop the cluster.';
 }
 

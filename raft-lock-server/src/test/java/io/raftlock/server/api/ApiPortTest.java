@@ -140,6 +140,11 @@ class ApiPortTest {
 
     private static final class UnusedNode implements ApiNode {
         @Override
+        public Response.Progress progress() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public GatewayNode gateway() {
             return new Follower("");
         }

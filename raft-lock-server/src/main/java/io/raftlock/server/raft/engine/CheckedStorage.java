@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.engine;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -23,21 +24,23 @@ import java.nio.file.Path;
  * it cannot.
  */
 public final class CheckedStorage extends DefaultJRaftServiceFactory {
+    private final Node node;
     private final DataDirectory data;
     private final Failures failures;
     private final Histogram syncs;
     private volatile @Nullable CheckedLog log;
 
-    public CheckedStorage(DataDirectory data, Failures failures, Histogram syncs) {
+    public CheckedStorage(Node node, DataDirectory data, Failures failures, Histogram syncs) {
+        this.node = node;
         this.syncs = syncs;
         this.data = data;
         this.failures = failures;
     }
 
-    /** Returns the last index of the write to the log that is running, or 0. For any thread. */
-    public long indexBeingWritten() {
+    /** Returns the last index that is on disk, in the log or in a snapshot. For any thread. */
+    public long syncedIndex() {
         CheckedLog written = log;
-        return written == null ? 0 : written.indexBeingWritten();
+        return written == null ? 0 : written.syncedIndex();
     }
 
     @Override
@@ -49,7 +52,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new VoteStorage(Path.of(uri), this::hasRun, failures);
+        return new VoteStorage(Path.of(uri), this::hasRun, failures, new ElectionBackoff(node));
     }
 
     @Override

@@ -160,6 +160,11 @@ public final class Engine {
         return thread;
     }
 
+    /** Returns a new thread that watches a node's progress. */
+    public static ScheduledExecutorService progress() {
+        return new ScheduledThreadPoolExecutor(1, daemons("raft-progress"));
+    }
+
     private static ThreadPoolExecutor pool(
             int threads, LinkedBlockingQueue<Runnable> queue, String name) {
         ThreadPoolExecutor pool =

@@ -26,6 +26,17 @@ public final class EngineOptions {
      */
     private static final int ENTRIES_PER_APPEND = 128;
 
+    /**
+     * With {@link #BYTES_PER_APPEND}, bounds what is in flight to a follower to about 1 MiB. All of
+     * it is sent again after a failure, and new entries wait behind it.
+     */
+    private static final int APPENDS_IN_FLIGHT = 8;
+
+    private static final int BYTES_PER_APPEND = 64 << 10;
+
+    /** For the whole transfer. The receiver gives up by itself when no more data arrives. */
+    private static final int SNAPSHOT_TIMEOUT_MILLIS = 3_600_000;
+
     private static final int RPC_THREADS = 16;
 
     /** Not more, since each heartbeat wakes threads of nodes that are idle otherwise. */
@@ -59,6 +70,7 @@ public final class EngineOptions {
         // The engine connects to peers with the node's write lock held.
         options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
         options.setRpcDefaultTimeout(RPC_TIMEOUT_MILLIS);
+        options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);
         shareTimers(options);
         options.setRaftOptions(raftOptions(tuning));
         return options;
@@ -77,9 +89,11 @@ public final class EngineOptions {
         RaftOptions options = new RaftOptions();
         options.setMaxElectionDelayMs(tuning.electionDelayMillis());
         options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
-        // It would gain nothing, as entries are batches. And with it, a reset connection can leave
-        // a node unresponsive for 15 s.
+        // This affects only the receiver, which a reset connection could leave unresponsive for 15
+        // s.
         options.setReplicatorPipeline(false);
+        options.setMaxReplicatorInflightMsgs(APPENDS_IN_FLIGHT);
+        options.setMaxBodySize(BYTES_PER_APPEND);
         // It would be computed byte by byte, three times per entry. On the network the checksum of
         // the frame protects the entry, on disk that of RocksDB.
         options.setEnableLogEntryChecksum(false);

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.Polling;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,11 @@ public final class NodeInternals {
     public static boolean leads(String cluster, String peerId) {
         PeerId peer = new PeerId();
         Node node = peer.parse(peerId) ? NodeManager.getInstance().get(cluster, peer) : null;
+        return leads(node);
+    }
+
+    /** Whether the node leads or is transferring leadership. Never blocks. */
+    public static boolean leads(@Nullable Node node) {
         State state = node == null ? null : node.getNodeState();
         return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
     }

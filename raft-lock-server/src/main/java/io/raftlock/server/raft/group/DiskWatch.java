@@ -12,17 +12,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
- * Watches the disk that holds the log, and transfers leadership while the disk is nearly full or
- * stalled. It has a thread of its own, since checks and transfers can block.
+ * Watches the disk that holds the log, and transfers leadership while the disk is nearly full. It
+ * has a thread of its own, since checks and transfers can block.
  *
  * <p>A node that cannot write its log stops. So it gives up leadership in good time, while there is
- * still some space. A stalled disk does not even stop the node: the other members commit without
- * it, until the buffer for entries that wait to be written here is full, and then no client gets a
- * lock. If the others do not commit without this node, it keeps leading: they need it for a
- * majority.
+ * still some space.
  *
  * <p>The node does not know whether the others have better disks. So it transfers leadership at
  * growing intervals: if none has, leadership must not go round in circles.
@@ -33,9 +29,6 @@ final class DiskWatch implements AutoCloseable {
     static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-
-    /** A disk that takes this long for one write is stalled. */
-    static final Duration STALLED_AFTER = Duration.ofSeconds(3);
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
@@ -51,7 +44,7 @@ final class DiskWatch implements AutoCloseable {
     private final Path directory;
     private final FreeSpace space;
     private final long lowBytes;
-    private final LongSupplier overdueWrite;
+
     private final BooleanSupplier isLeading;
     private final BooleanSupplier transferLeadership;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -61,9 +54,7 @@ final class DiskWatch implements AutoCloseable {
 
     // Owned by the thread.
     private boolean isUnknown;
-    private long currentWrite;
-    private long currentWriteNanos;
-    private boolean isStalled;
+
     private long transferredNanos;
 
     /** Pause after the last transfer; zero if there was none since the disk was healthy. */
@@ -71,8 +62,6 @@ final class DiskWatch implements AutoCloseable {
 
     /**
      * @param lowBytes free space below which it is low; 0 for never
-     * @param overdueWrite returns the index that this disk is still writing although the others
-     *     have committed it, or 0
      * @param transferLeadership returns whether another member took leadership; takes a few seconds
      *     at most
      */
@@ -80,13 +69,12 @@ final class DiskWatch implements AutoCloseable {
             Path directory,
             FreeSpace space,
             long lowBytes,
-            LongSupplier overdueWrite,
             BooleanSupplier isLeading,
             BooleanSupplier transferLeadership) {
         this.directory = directory;
         this.space = space;
         this.lowBytes = lowBytes;
-        this.overdueWrite = overdueWrite;
+
         this.isLeading = isLeading;
         this.transferLeadership = transferLeadership;
         thread.setDaemon(true);
@@ -125,36 +113,10 @@ final class DiskWatch implements AutoCloseable {
 
     /** Checks the disk once, and transfers leadership if that is due. */
     void check(long nowNanos) {
-        if (!checkWrite(nowNanos)) {
-            // While a write hangs, this call could hang as well.
-            checkSpace();
-        }
-        if ((isStalled || last.isLow()) && isLeading.getAsBoolean() && isDue(nowNanos)) {
+        checkSpace();
+        if (last.isLow() && isLeading.getAsBoolean() && isDue(nowNanos)) {
             transferLeadership(nowNanos);
         }
-    }
-
-    /** Returns whether the write of the last check is still running. */
-    private boolean checkWrite(long nowNanos) {
-        long write = overdueWrite.getAsLong();
-        boolean isSame = write != 0 && write == currentWrite;
-        if (!isSame) {
-            currentWrite = write;
-            currentWriteNanos = nowNanos;
-        }
-        boolean was = isStalled;
-        isStalled = nowNanos - currentWriteNanos >= STALLED_AFTER.toNanos();
-        if (isStalled && !was) {
-            pause = Duration.ZERO;
-            LOG.warn(
-                    "the disk of {} is stalled: a write to the log has taken more than {} s; this"
-                            + " node transfers leadership if another member can lead",
-                    directory,
-                    STALLED_AFTER.toSeconds());
-        } else if (was && !isStalled) {
-            LOG.info("the disk of {} is no longer stalled", directory);
-        }
-        return isSame;
     }
 
     private void checkSpace() {
@@ -197,7 +159,7 @@ final class DiskWatch implements AutoCloseable {
         transferredNanos = nowNanos;
         pause = after(pause);
         boolean isOver = transferLeadership.getAsBoolean();
-        String why = isStalled ? "the disk is stalled" : last.free() + " of disk space free";
+        String why = last.free() + " of disk space free";
         if (isOver) {
             LOG.info("transferred leadership: {}", why);
         } else {

@@ -102,8 +102,9 @@ final class GroupLeadership {
         return hint;
     }
 
+    /** Asks the engine too, because an apply thread that is stuck never learns of a step-down. */
     boolean isLeading() {
-        return proposer.leaderTerm() != 0;
+        return proposer.leaderTerm() != 0 && NodeInternals.leads(node.get());
     }
 
     Leadership now() {

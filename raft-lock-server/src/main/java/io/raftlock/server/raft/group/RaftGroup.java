@@ -26,12 +26,14 @@ import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.CheckedStorage;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.engine.EngineOptions;
+import io.raftlock.server.raft.engine.EnginePositions;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
 import io.raftlock.server.raft.membership.Joining;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.storage.DiskSpace;
+import io.raftlock.server.raft.storage.RollbackMark;
 import io.raftlock.server.raft.transport.NettyRpcServer;
 import io.raftlock.server.raft.transport.PeerFormats;
 import io.raftlock.server.raft.transport.TransportNodeOptions;
@@ -46,6 +48,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -77,6 +80,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final DiskWatch.FreeSpace space;
     private final Proposer proposer;
     private final GroupLeadership leadership;
+    private final GroupProgress progress;
 
     // Set by start, each before anything can use it.
     private volatile @Nullable Node node;
@@ -123,6 +127,9 @@ public final class RaftGroup implements ReplicatedLog {
         callbacks = Engine.callbacks(settings.cluster());
         proposer = new Proposer(this::append, this::onlyQueues, callbacks, settings.tuning());
         leadership = new GroupLeadership(settings, proposer, () -> node, members::idAt, callbacks);
+        progress =
+                new GroupProgress(
+                        settings, proposer, leadership, state, this::view, this::diskSpace);
     }
 
     // -- start
@@ -133,6 +140,16 @@ public final class RaftGroup implements ReplicatedLog {
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
+    }
+
+    /**
+     * Sets what else a leader needs in order to grant locks. To be called before the start.
+     *
+     * @param threads must keep running their tasks
+     * @param stateLimitBytes the size of the state at which it refuses new locks
+     */
+    public void watchService(List<Executor> threads, long stateLimitBytes) {
+        progress.watchService(threads, stateLimitBytes);
     }
 
     /**
@@ -166,10 +183,13 @@ public final class RaftGroup implements ReplicatedLog {
             NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
             server = listening;
             DataDirectory directory = members.join(member, listening, () -> isStopped);
+            RollbackMark mark = new RollbackMark(directory, settings.nodeId());
+            mark.requireAbsent();
             proposer.start(stampMillis);
-            CheckedStorage storage = new CheckedStorage(directory, failures, metrics().syncs());
             Node started = NodeInternals.create(settings.cluster(), member.self());
             node = started;
+            CheckedStorage storage =
+                    new CheckedStorage(started, directory, failures, metrics().syncs());
             init(
                     started,
                     EngineOptions.set(
@@ -186,8 +206,12 @@ public final class RaftGroup implements ReplicatedLog {
             member.checkMembers(voters);
             listening.acceptOnly(() -> member.registry().knowsCluster() ? Set.of() : voters);
             leaderWatch = new LeaderWatch(started, listening, transport);
+            EnginePositions log = new EnginePositions(started, storage);
+            listening.checkLogWith(
+                    new RollbackGuard(member.self(), log, mark, failures)::isLogIntact);
+            progress.start(started, log, transport, failures);
             listening.init(null);
-            watchDisk(storage);
+            watchDisk();
         } catch (NodeStartException failure) {
             abortStart();
             throw failure;
@@ -227,24 +251,16 @@ public final class RaftGroup implements ReplicatedLog {
         }
     }
 
-    private void watchDisk(CheckedStorage storage) {
+    private void watchDisk() {
         DiskWatch watch =
                 new DiskWatch(
                         settings.storage().directory(),
                         space,
                         settings.storage().lowBytes(),
-                        () -> overdue(storage.indexBeingWritten()),
                         this::isLeading,
                         () -> transferLeadership(Polling.deadlineIn(LeadershipTransfer.TIMEOUT)));
         diskWatch = watch;
         watch.start();
-    }
-
-    /** Returns the index if the other members have committed it before this disk has it, else 0. */
-    private long overdue(long indexBeingWritten) {
-        return indexBeingWritten > 0 && running().getLastCommittedIndex() >= indexBeingWritten
-                ? indexBeingWritten
-                : 0;
     }
 
     private void abortStart() {
@@ -285,6 +301,7 @@ public final class RaftGroup implements ReplicatedLog {
     private boolean shutDown(BooleanSupplier deadlinePassed) {
         isStopped = true;
         closeDiskWatch();
+        progress.close();
         members.endChanges();
         proposer.end();
         LeaderWatch watch = leaderWatch;
@@ -402,14 +419,14 @@ public final class RaftGroup implements ReplicatedLog {
 
     /** Returns the newest membership that this node knows. */
     public Membership membership() {
-        return members.newest(read(LockStateMachine::membership));
+        return members.newest(state.membership());
     }
 
     /**
      * Returns the id of the cluster and which members this node reaches. Never waits for a peer.
      */
     public Response.ClusterView view() {
-        return members.view(read(LockStateMachine::membership));
+        return members.view(state.membership());
     }
 
     // -- state
@@ -433,6 +450,16 @@ public final class RaftGroup implements ReplicatedLog {
     @Override
     public <T> T read(Function<LockStateMachine, T> reader) {
         return state.read(reader);
+    }
+
+    /** Returns whether the cluster can grant locks, as this node sees it. Never blocks. */
+    public Response.Progress progress() {
+        return progress.now();
+    }
+
+    @Override
+    public long currentTerm() {
+        return progress.term();
     }
 
     public GroupMetrics metrics() {

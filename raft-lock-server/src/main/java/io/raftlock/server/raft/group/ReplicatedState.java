@@ -22,7 +22,11 @@ final class ReplicatedState {
     private final ReentrantLock lock = new ReentrantLock();
     private final Consumer<Membership> membershipChanged;
     private LockStateMachine machine = new LockStateMachine();
-    private Membership membership = machine.membership();
+
+    // Copies for health checks, which must not wait for an apply thread that is stuck.
+    private volatile Membership membership = machine.membership();
+    private volatile long graceLeftMillis;
+    private volatile long footprintBytes;
 
     /**
      * @param membershipChanged called on the apply thread with each new membership; must not block
@@ -37,7 +41,7 @@ final class ReplicatedState {
         lock.lock();
         try {
             Applied applied = machine.apply(index, entry);
-            noticeMembership();
+            publish();
             return applied;
         } finally {
             lock.unlock();
@@ -50,13 +54,15 @@ final class ReplicatedState {
         lock.lock();
         try {
             machine = fresh;
-            noticeMembership();
+            publish();
         } finally {
             lock.unlock();
         }
     }
 
-    private void noticeMembership() {
+    private void publish() {
+        graceLeftMillis = machine.graceLeftMillis();
+        footprintBytes = machine.footprintBytes();
         if (machine.membership().version() != membership.version()) {
             membership = machine.membership();
             membershipChanged.accept(membership);
@@ -76,5 +82,17 @@ final class ReplicatedState {
 
     Snapshot snapshot() {
         return read(LockStateMachine::snapshot);
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    long graceLeftMillis() {
+        return graceLeftMillis;
+    }
+
+    long footprintBytes() {
+        return footprintBytes;
     }
 }

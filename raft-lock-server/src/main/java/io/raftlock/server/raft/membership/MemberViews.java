@@ -1,5 +1,7 @@
 package io.raftlock.server.raft.membership;
 
+import com.alipay.sofa.jraft.util.Endpoint;
+
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterView;
@@ -11,7 +13,9 @@ import io.raftlock.server.raft.transport.PeerPings;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Describes the members as this node sees them. For use by any thread; nothing here blocks. */
 public final class MemberViews {
@@ -76,5 +80,17 @@ public final class MemberViews {
             }
         }
         return members;
+    }
+
+    /** Returns the Raft addresses of the voters, by id. */
+    public static Map<String, Endpoint> voters(ClusterView view) {
+        Map<String, Endpoint> voters = new TreeMap<>();
+        for (MemberView each : view.members()) {
+            Response.Member member = each.member();
+            if (member.state() == MemberState.VOTER || member.state() == MemberState.LEAVING) {
+                voters.put(member.addresses().id(), Peers.endpoint(member.addresses().raft()));
+            }
+        }
+        return voters;
     }
 }

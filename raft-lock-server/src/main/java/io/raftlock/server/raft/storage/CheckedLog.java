@@ -46,7 +46,7 @@ public final class CheckedLog implements LogStorage {
     /** The last index that the engine asked to truncate before, which happens at its next call. */
     private long pendingCut;
 
-    private volatile long indexBeingWritten;
+    private volatile long syncedIndex;
 
     /** Makes a log that counts in {@code syncs} how long each append takes. */
     public CheckedLog(Path directory, Failures failures, Histogram syncs) {
@@ -56,9 +56,9 @@ public final class CheckedLog implements LogStorage {
         this.room = new WalRoom(directory);
     }
 
-    /** Returns the last index of the write that is running, or 0. For any thread. */
-    public long indexBeingWritten() {
-        return indexBeingWritten;
+    /** Returns the last index that is on disk, in the log or in a snapshot. For any thread. */
+    public long syncedIndex() {
+        return syncedIndex;
     }
 
     // -- open and close
@@ -78,6 +78,7 @@ public final class CheckedLog implements LogStorage {
             RocksLog opened = RocksLog.open(directory);
             log = opened;
             dropPlaceholder(opened);
+            syncedIndex = Math.max(opened.last(), opened.first() - 1);
             opened.configurations(entry -> add(entry, options.getConfigurationManager()));
             return true;
         } catch (IOException | RocksDBException failure) {
@@ -181,10 +182,9 @@ public final class CheckedLog implements LogStorage {
         if (entries.isEmpty()) {
             return 0;
         }
-        indexBeingWritten = entries.get(entries.size() - 1).getId().getIndex();
         boolean isWritten = isDone(() -> append(entries));
-        indexBeingWritten = 0;
         if (isWritten) {
+            syncedIndex = entries.get(entries.size() - 1).getId().getIndex();
             recent.written(entries);
         }
         room.keep();
@@ -220,6 +220,9 @@ public final class CheckedLog implements LogStorage {
         boolean leavesGap = firstKept > getLastLogIndex() + 1;
         long cut = leavesGap ? firstKept : pendingCut;
         pendingCut = firstKept;
+        if (leavesGap) {
+            syncedIndex = firstKept - 1;
+        }
         return cut <= log().first() || isDone(() -> cutBefore(cut));
     }
 
@@ -239,6 +242,7 @@ public final class CheckedLog implements LogStorage {
 
     @Override
     public boolean truncateSuffix(long lastKept) {
+        syncedIndex = lastKept;
         recent.clear();
         return isDone(() -> log().cutAfter(lastKept));
     }
@@ -247,6 +251,7 @@ public final class CheckedLog implements LogStorage {
     public boolean reset(long next) {
         recent.clear();
         pendingCut = 0;
+        syncedIndex = next - 1;
         return isDone(() -> log().restartAt(next));
     }
 

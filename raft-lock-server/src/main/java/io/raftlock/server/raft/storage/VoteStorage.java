@@ -49,11 +49,19 @@ public final class VoteStorage implements RaftMetaStorage {
 
     private final BooleanSupplier hasRun;
     private final Failures failures;
+    private final Listener listener;
     private @Nullable NodeImpl node;
     private @Nullable VoteFile file;
     private volatile boolean isShutDown;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
+
+    /** Is called before and after each save, with the node's write lock held. */
+    public interface Listener {
+        default void saving(long term) {}
+
+        default void saved() {}
+    }
 
     /**
      * Creates the storage without touching any file.
@@ -61,7 +69,9 @@ public final class VoteStorage implements RaftMetaStorage {
      * @param hasRun returns whether the node has a log or a snapshot, and therefore must have a
      *     vote
      */
-    public VoteStorage(Path directory, BooleanSupplier hasRun, Failures failures) {
+    public VoteStorage(
+            Path directory, BooleanSupplier hasRun, Failures failures, Listener listener) {
+        this.listener = listener;
         this.path = directory.resolve(FILE);
         this.earlier = directory.resolve("raft_meta");
         this.hasRun = hasRun;
@@ -156,7 +166,9 @@ public final class VoteStorage implements RaftMetaStorage {
         this.term = term;
         this.votedFor = peer.copy();
         try {
+            listener.saving(term);
             Objects.requireNonNull(file, "not open").save(new Vote(term, peer.toString()));
+            listener.saved();
             return true;
         } catch (IOException failure) {
             // An election can race the shutdown. The engine casts no vote then, and the disk is not

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.transport;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -9,6 +10,7 @@ import com.google.protobuf.Message;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -21,13 +23,23 @@ import java.util.function.Supplier;
  * leader has the same entries, and both logs agree at its last one.
  *
  * @param snapshot returns the last entry of the snapshot that was loaded last, or 0
+ * @param isLogIntact returns false if the request shows that this node has lost entries
  */
-record AppendProcessor(RpcProcessor<Message> engine, Supplier<LogId> snapshot)
+record AppendProcessor(
+        RpcProcessor<Message> engine,
+        Supplier<LogId> snapshot,
+        Predicate<AppendEntriesRequest> isLogIntact)
         implements RpcProcessor<Message> {
 
     @Override
     public void handleRequest(RpcContext context, Message message) {
-        engine.handleRequest(context, after(snapshot.get(), (AppendEntriesRequest) message));
+        AppendEntriesRequest request = (AppendEntriesRequest) message;
+        if (isLogIntact.test(request)) {
+            engine.handleRequest(context, after(snapshot.get(), request));
+        } else {
+            context.sendResponse(
+                    InboundConnection.error(RaftError.EHOSTDOWN, "this node has lost entries"));
+        }
     }
 
     static AppendEntriesRequest after(LogId snapshot, AppendEntriesRequest request) {

@@ -25,11 +25,14 @@ record Frame(long callId, RaftMessage type, Message body) {
     static final int HEADER_BYTES = 8 + 1 + 2;
     static final int CHECKSUM_BYTES = 4;
 
+    /** The call id of a notice that a request is arriving slowly. Older versions ignore it. */
+    static final long STILL_RECEIVING = -1;
+
     /**
-     * The longest frame, after its length field. An append request has up to 512 KiB of entries
-     * (RaftOptions.maxBodySize) plus the entry that exceeds it, a piece of a file 128 KiB. This
-     * leaves room for an entry ten times as long as any that is written, and limits the memory that
-     * one connection can take.
+     * The longest frame, after its length field. An append request of any version has up to 512 KiB
+     * of entries (RaftOptions.maxBodySize) plus the entry that exceeds it, a piece of a file 128
+     * KiB. This leaves room for an entry ten times as long as any that is written, and limits the
+     * memory that one connection can take.
      */
     static final int MAX_FRAME_BYTES = 8 << 20;
 

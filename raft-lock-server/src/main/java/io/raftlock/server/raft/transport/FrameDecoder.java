@@ -6,10 +6,19 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.TimeUnit;
+
 /** Decodes the frames of a connection, all of one direction. */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
+    private static final long NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** An event that is fired about twice a second while the bytes of one frame keep arriving. */
+    record StillReceiving() {}
+
     private final RaftMessage.Direction accepted;
     private boolean isBroken;
+    private boolean isInFrame;
+    private long noticeDueNanos;
 
     FrameDecoder(RaftMessage.Direction accepted) {
         super(Frame.MAX_FRAME_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES);
@@ -36,8 +45,10 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     private @Nullable Frame next(ChannelHandlerContext ctx, ByteBuf in) throws Exception {
         ByteBuf bytes = (ByteBuf) super.decode(ctx, in);
         if (bytes == null) {
+            receivedPart(ctx);
             return null;
         }
+        isInFrame = false;
         try {
             Frame frame = Frame.decode(bytes);
             if (frame.type().direction() != accepted) {
@@ -46,6 +57,17 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
             return frame;
         } finally {
             bytes.release();
+        }
+    }
+
+    private void receivedPart(ChannelHandlerContext ctx) {
+        long now = System.nanoTime();
+        if (!isInFrame) {
+            isInFrame = true;
+            noticeDueNanos = now + NOTICE_NANOS;
+        } else if (now - noticeDueNanos >= 0) {
+            noticeDueNanos = now + NOTICE_NANOS;
+            ctx.fireUserEventTriggered(new StillReceiving());
         }
     }
 }

@@ -136,6 +136,16 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         refusal = introductions.checkCaller(introduction);
     }
 
+    /** The sender cannot see a request advance once it is in the network's buffers. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof FrameDecoder.StillReceiving && isIntroduced) {
+            write(Frame.of(Frame.STILL_RECEIVING, error(RaftError.EAGAIN, "still receiving")));
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
     void write(Frame answer) {
         if (channel.isActive()) {
             writer.send(answer.encode(channel.alloc()), () -> {});

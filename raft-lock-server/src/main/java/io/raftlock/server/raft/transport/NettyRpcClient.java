@@ -20,6 +20,8 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftlock.server.raft.engine.ElectionBackoff;
+import io.raftlock.server.raft.engine.Heartbeats;
 import io.raftlock.server.raft.engine.SnapshotAddress;
 import io.raftlock.server.wire.Sockets;
 
@@ -65,6 +67,7 @@ final class NettyRpcClient implements RpcClient {
     private final Bootstrap options;
     private final ConcurrentMap<Endpoint, PeerLinks> peers = new ConcurrentHashMap<>();
     private final List<ReplicatorGroup> listeners = new CopyOnWriteArrayList<>();
+    private final HeartbeatResponses heartbeats = new HeartbeatResponses();
     private final Future<?> reconnecting;
     private volatile boolean closed;
 
@@ -80,6 +83,7 @@ final class NettyRpcClient implements RpcClient {
     private void connectPeers() {
         List<Endpoint> members = settings.peers().get();
         settings.pings().retain(members);
+        settings.replication().retain(members);
         members.stream()
                 .filter(peer -> !closed)
                 .forEach(
@@ -224,12 +228,39 @@ final class NettyRpcClient implements RpcClient {
             long timeoutMillis)
             throws RemotingException {
         checkOpen();
-        if (request instanceof RequestVoteRequest vote
-                && vote.getPreVote()
-                && !settings.ties().mayRequest(vote)) {
+        Message message = (Message) request;
+        if (settings.replication().suppresses(message)) {
+            throw new RemotingException("this node gives way to another leader");
+        }
+        if (!(message instanceof RequestVoteRequest vote)) {
+            replicate(endpoint, message, callback, timeoutMillis);
+        } else if (!vote.getPreVote()) {
+            // The voter must sync its vote first. The candidate's own timer ends the election.
+            links(endpoint).call(vote, callback, ElectionBackoff.MAX_TIMEOUT_MILLIS);
+        } else if (settings.ties().mayRequest(vote)) {
+            links(endpoint).call(vote, callback, timeoutMillis);
+        } else {
             throw new RemotingException("another node is running for election");
         }
-        links(endpoint).call((Message) request, callback, timeoutMillis);
+    }
+
+    private void replicate(
+            Endpoint peer, Message request, InvokeCallback callback, long timeoutMillis)
+            throws RemotingException {
+        Replication replication = settings.replication();
+        InvokeCallback guarded =
+                Heartbeats.isHeartbeat(request) ? heartbeats.guard(callback) : callback;
+        replication.sending(request);
+        try {
+            links(peer)
+                    .call(
+                            replication.annotate(peer, request),
+                            replication.observe(peer, request, guarded),
+                            timeoutMillis);
+        } catch (RemotingException notSent) {
+            replication.ended(peer, request, null);
+            throw notSent;
+        }
     }
 
     /** Returns the link for all calls except heartbeats. */

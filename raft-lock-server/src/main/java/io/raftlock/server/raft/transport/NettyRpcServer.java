@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -37,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -67,6 +69,7 @@ public final class NettyRpcServer implements RpcServer {
     private volatile SenderFilter members = SenderFilter.OPEN;
     private volatile BiConsumer<String, Channel> leaders = (sender, connection) -> {};
     private volatile LogId snapshot = new LogId();
+    private volatile Predicate<AppendEntriesRequest> isLogIntact = request -> true;
 
     NettyRpcServer(Endpoint bind, TransportSecurity security) {
         this(bind, security, Introductions.NONE);
@@ -90,7 +93,11 @@ public final class NettyRpcServer implements RpcServer {
                 (type, engine) -> new VoteProcessor(engine, settings.ties()));
         server.processors.computeIfPresent(
                 RaftMessage.APPEND_ENTRIES_REQUEST,
-                (type, engine) -> new AppendProcessor(engine, () -> server.snapshot));
+                (type, engine) ->
+                        new AppendProcessor(
+                                engine,
+                                () -> server.snapshot,
+                                request -> server.isLogIntact.test(request)));
         server.registerProcessor(new PeerPings.Processor(settings.pings()));
         server.registerProcessor(new FormatProcessor(settings.formats(), settings.introductions()));
         return server;
@@ -149,6 +156,11 @@ public final class NettyRpcServer implements RpcServer {
                     detector.watch(sender, connection);
                     onLeader.run();
                 };
+    }
+
+    /** Keeps the append requests that fail this check from the engine. */
+    public void checkLogWith(Predicate<AppendEntriesRequest> check) {
+        isLogIntact = check;
     }
 
     /** Must be called with the last entry of each snapshot that this node has loaded. */

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.raftlock.queue.InPlace;
+import io.raftlock.server.raft.engine.Heartbeats;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +30,8 @@ final class OutboundCall {
     private final ByteBuf frame;
     private final int frameBytes;
     private final long timeoutMillis;
-    private final long dueNanos;
+    private final long sentNanos = System.nanoTime();
+    private final boolean isTransfer;
     private final InvokeCallback callback;
     private final EventLoop loop;
     private final SendWindow window;
@@ -45,7 +47,10 @@ final class OutboundCall {
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
         this.timeoutMillis = timeoutMillis;
-        this.dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.isTransfer =
+                type == RaftMessage.GET_FILE_REQUEST
+                        || (type == RaftMessage.APPEND_ENTRIES_REQUEST
+                                && !Heartbeats.isHeartbeat(request.body()));
         this.callback = callback;
         this.loop = peer.loop();
         this.window = peer.window();
@@ -63,9 +68,18 @@ final class OutboundCall {
         return timeoutMillis;
     }
 
-    /** When it times out, by {@link System#nanoTime}. */
-    long dueNanos() {
-        return dueNanos;
+    /** Whether it is part of a transfer of the log or a snapshot. */
+    boolean isTransfer() {
+        return isTransfer;
+    }
+
+    /**
+     * Returns when it times out, by {@link System#nanoTime}. A transfer may take any time on a slow
+     * link, so its timeout counts from the last progress on its connection.
+     */
+    long dueNanos(long progressNanos) {
+        long fromNanos = isTransfer && progressNanos - sentNanos > 0 ? progressNanos : sentNanos;
+        return fromNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     /** Returns the frame, which the caller must write or release. */

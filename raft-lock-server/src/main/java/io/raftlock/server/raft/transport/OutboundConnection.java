@@ -46,6 +46,9 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     /** Why the peer's answers are ignored, or null. */
     private volatile @Nullable String refusal;
 
+    /** When a transfer last advanced. Written by the event loop. */
+    private volatile long progressNanos = System.nanoTime();
+
     // Guarded by this. Nothing is written and no callback runs with the lock held.
     private final LongObjectHashMap<OutboundCall> awaiting = new LongObjectHashMap<>();
     private boolean isOver;
@@ -121,7 +124,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         if (isOver) {
             return false;
         }
-        setTimer(call.dueNanos());
+        setTimer(call.dueNanos(progressNanos));
         awaiting.put(call.id(), call);
         return true;
     }
@@ -155,6 +158,16 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof FrameDecoder.StillReceiving) {
+            detector.answered();
+            progressNanos = System.nanoTime();
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
     private void settle(Frame answer) {
         if (answer.callId() == INTRODUCTION || answer.type() == RaftMessage.FORMAT_RESPONSE) {
             refusal = IntroductionText.refusalIn(answer.body());
@@ -163,8 +176,11 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
             }
         }
         OutboundCall call = take(answer.callId());
+        if (answer.callId() == Frame.STILL_RECEIVING || (call != null && call.isTransfer())) {
+            progressNanos = System.nanoTime();
+        }
         if (call == null) {
-            return; // The call has timed out, or was the introduction.
+            return; // The call has timed out, or the frame answers none.
         }
         String reason = refusal;
         if (reason != null) {
@@ -215,10 +231,12 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
         isTimerSet = false;
         List<OutboundCall> late =
-                awaiting.values().stream().filter(call -> call.dueNanos() - nowNanos <= 0).toList();
+                awaiting.values().stream()
+                        .filter(call -> call.dueNanos(progressNanos) - nowNanos <= 0)
+                        .toList();
         late.forEach(call -> awaiting.remove(call.id()));
         awaiting.values().stream()
-                .mapToLong(OutboundCall::dueNanos)
+                .mapToLong(call -> call.dueNanos(progressNanos))
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .ifPresent(this::setTimer);
         return late;

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,7 @@ import java.util.function.LongSupplier;
 /**
  * Which peers answer this node, whether it leads or not. It pings each about once a second, on the
  * connection that it keeps anyway. The answer has the client address in the peer's own
- * configuration. For use by any thread; nothing here blocks.
+ * configuration, and its {@link PeerReport}. For use by any thread; nothing here blocks.
  */
 public final class PeerPings {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPings.class);
@@ -35,11 +36,19 @@ public final class PeerPings {
 
     private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
 
-    private record Reply(long nanos, String clientAddress) {}
+    /**
+     * A peer's response to a ping.
+     *
+     * @param nanos when it arrived
+     * @param report empty if the peer's version sends none
+     */
+    public record Reply(long nanos, String clientAddress, Optional<PeerReport> report) {}
 
     private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
     private volatile String ownClientAddress = "";
+    private volatile UnknownFieldSet ownReport = UnknownFieldSet.getDefaultInstance();
+    private volatile boolean isUrgent;
 
     PeerPings(LongSupplier nanos) {
         this.nanos = nanos;
@@ -50,14 +59,28 @@ public final class PeerPings {
         ownClientAddress = clientAddress;
     }
 
+    /** Sets the report with which this node answers pings. */
+    public void publish(PeerReport report) {
+        ownReport = report.encode();
+    }
+
+    /** Sets whether to ping several times a second, because a decision needs fresh reports. */
+    public void setUrgent(boolean urgent) {
+        isUrgent = urgent;
+    }
+
     /**
      * Returns the client address in the peer's configuration, which is an empty string if its
      * version does not tell; or nothing if the peer does not answer as a member of this cluster.
      */
     public Optional<String> replyOf(Endpoint peer) {
+        return lastReply(peer).map(Reply::clientAddress);
+    }
+
+    /** Returns the peer's last response, unless the peer is unreachable. */
+    public Optional<Reply> lastReply(Endpoint peer) {
         return Optional.ofNullable(replies.get(peer))
-                .filter(reply -> nanos.getAsLong() - reply.nanos() < SILENCE_NANOS)
-                .map(Reply::clientAddress);
+                .filter(reply -> nanos.getAsLong() - reply.nanos() < SILENCE_NANOS);
     }
 
     /** Forgets former members. */
@@ -72,7 +95,7 @@ public final class PeerPings {
             return;
         }
         Reply last = replies.get(peer);
-        if (last != null && nanos.getAsLong() - last.nanos() < INTERVAL_NANOS) {
+        if (!isUrgent && last != null && nanos.getAsLong() - last.nanos() < INTERVAL_NANOS) {
             return;
         }
         try {
@@ -93,7 +116,12 @@ public final class PeerPings {
         if (reply.getErrorCode() == 0) {
             String text = reply.getErrorMsg();
             String address = text.startsWith(CLIENT) ? text.substring(CLIENT.length()) : "";
-            replies.put(peer, new Reply(nanos.getAsLong(), address));
+            replies.put(
+                    peer,
+                    new Reply(
+                            nanos.getAsLong(),
+                            address,
+                            PeerReport.decode(reply.getUnknownFields())));
         }
     }
 
@@ -101,6 +129,7 @@ public final class PeerPings {
         return ErrorResponse.newBuilder()
                 .setErrorCode(0)
                 .setErrorMsg(CLIENT + ownClientAddress)
+                .setUnknownFields(ownReport)
                 .build();
     }
 

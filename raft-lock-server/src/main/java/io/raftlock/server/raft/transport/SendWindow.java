@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * memory. For use by any thread.
  */
 final class SendWindow {
-    /** Far more than the engine needs: it sends one append request at a time to each peer. */
+    /** Far more than the engine needs: it has a few append requests in flight to each peer. */
     static final int MAX_CALLS = 1_024;
 
     /** Bytes that wait for the socket: a few frames of maximum length. */

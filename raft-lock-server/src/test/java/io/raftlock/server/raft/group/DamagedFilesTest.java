@@ -80,6 +80,9 @@ class DamagedFilesTest {
             for (int lost : new int[] {1, 5, 100, 3_000}) {
                 group.halt(down);
                 StoredFiles.cutOff(StoredFiles.find(group.data(down).resolve("log"), ".log"), lost);
+                // A torn write was never acknowledged. These entries were, so change to a leader
+                // that cannot know.
+                group.makeLeader(group.follower());
                 group.perform(TestGroup.acquire(session, 5_000 + lost, "c" + lost));
                 group.start(down);
                 // Enough for the next snapshot to truncate the log.

@@ -24,7 +24,7 @@ class DiskWatchTest {
     private boolean isLeading = true;
     private boolean isTaken = true;
     private long nowSeconds = 5_000;
-    private long write;
+
     private final List<Long> transferredAt = new ArrayList<>();
     private final DiskWatch watch = watch(LOW);
 
@@ -33,7 +33,6 @@ class DiskWatchTest {
                 Path.of("data"),
                 this::free,
                 lowBytes,
-                () -> write,
                 () -> isLeading,
                 () -> {
                     transferredAt.add(nowSeconds);
@@ -113,28 +112,6 @@ class DiskWatchTest {
     }
 
     @Test
-    void aLeaderWithAStalledDiskTransfersLeadership() {
-        write = 7;
-        checkFor(DiskWatch.STALLED_AFTER);
-        assertThat(transferredAt).isEmpty();
-        checkFor(Duration.ofSeconds(10));
-        assertThat(intervals()).containsExactly(2L, 4L);
-        write = 8;
-        checkFor(DiskWatch.STALLED_AFTER);
-        assertThat(transferredAt).as("no longer stalled").hasSize(3);
-        checkFor(Duration.ofSeconds(1));
-        assertThat(transferredAt).as("at once when it is stalled again").hasSize(4);
-    }
-
-    @Test
-    void aLeaderWhoseDiskIsBusyKeepsLeadership() {
-        for (write = 1; write < 100; write++) {
-            checkFor(Duration.ofSeconds(2));
-        }
-        assertThat(transferredAt).isEmpty();
-    }
-
-    @Test
     void spaceStaysLowUntilItIsClearlyAboveTheLimit() {
         free = LOW - 1;
         check();
@@ -190,7 +167,6 @@ class DiskWatchTest {
                             return 0;
                         },
                         LOW,
-                        () -> 0,
                         () -> true,
                         () -> true);
         stuck.start();

@@ -65,7 +65,8 @@ class RefoundedClusterTest {
                                 saved.state().highestToken(),
                                 Instant.now(),
                                 OptionalLong.empty());
-                assertThat(founder.found(saved.state(), base)).contains(data.resolve("replaced-1"));
+                assertThat(founder.found(saved.state(), base, founder.graceMillis(saved.state())))
+                        .contains(data.resolve("replaced-1"));
             }
             group.start("n1");
             checkFounded(group, base);

@@ -84,7 +84,7 @@ public final class TestGroup implements AutoCloseable {
     /** Additional delay of each message between nodes. */
     volatile Duration delay = Duration.ZERO;
 
-    /** Loses further messages between nodes. */
+    /** Loses or delays further messages between nodes. */
     volatile LinkFaults faults = LinkFaults.NONE;
 
     /** For the nodes that are started from now on. */
@@ -230,12 +230,13 @@ public final class TestGroup implements AutoCloseable {
     }
 
     private LinkFaults.Fate fate(Endpoint from, Endpoint to, RaftMessage message) {
+        LinkFaults.Fate fate = faults.fateOf(from, to, message);
         boolean isCut =
-                faults.fateOf(from, to, message).lost()
+                fate.lost()
                         || isolated.contains(from.toString())
                         || isolated.contains(to.toString())
                         || side.contains(from.toString()) != side.contains(to.toString());
-        return isCut ? LinkFaults.Fate.LOST : LinkFaults.Fate.delayed(delay);
+        return isCut ? LinkFaults.Fate.LOST : LinkFaults.Fate.delayed(delay.plus(fate.delay()));
     }
 
     RaftGroup start(String id) throws NodeStartException {

@@ -22,7 +22,7 @@ class VoteStorageTest {
     private final Failures failures = new Failures((what, cause) -> {});
 
     private VoteStorage storage(boolean hasRun) {
-        return new VoteStorage(folder, () -> hasRun, failures);
+        return new VoteStorage(folder, () -> hasRun, failures, new VoteStorage.Listener() {});
     }
 
     private static boolean init(VoteStorage storage) {

@@ -22,11 +22,14 @@ import com.google.protobuf.Message;
 import io.raftlock.server.Patience;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +88,7 @@ class NettyRpcClientTest {
                             List::of,
                             new PreVoteTies("n1", System::nanoTime),
                             new PeerPings(System::nanoTime),
+                            new Replication(),
                             new PeerFormats(2),
                             Introductions.NONE,
                             TransportSecurity.PLAIN,
@@ -208,6 +212,7 @@ class NettyRpcClientTest {
                                 () -> List.of(peer),
                                 new PreVoteTies("n1", System::nanoTime),
                                 new PeerPings(System::nanoTime),
+                                new Replication(),
                                 new PeerFormats(2),
                                 Introductions.NONE,
                                 TransportSecurity.PLAIN,
@@ -223,6 +228,95 @@ class NettyRpcClientTest {
             TestCluster.await(Patience.LONG, () -> kept.checkConnection(peer));
         } finally {
             kept.shutdown();
+        }
+    }
+
+    /**
+     * Like the engine's closure for a confirmation, the callback stores a response and then counts
+     * it.
+     */
+    @Test
+    void anAcceptedHeartbeatCannotOverwriteARefusalBeforeItIsCounted() throws Exception {
+        AppendEntriesResponse refusal = APPENDED.toBuilder().setSuccess(false).build();
+        Endpoint refusing =
+                listen(
+                        List.of(
+                                Answering.inline(
+                                        AppendEntriesRequest.class,
+                                        (call, request) -> call.sendResponse(refusal))));
+        Endpoint loyal = listen(answering());
+        AtomicReference<Object> stored = new AtomicReference<>();
+        List<Object> counted = new CopyOnWriteArrayList<>();
+        AtomicReference<Thread> loyalLoop = new AtomicReference<>();
+        CountDownLatch resume = new CountDownLatch(1);
+        InvokeCallback shared =
+                (response, failure) -> {
+                    stored.set(response);
+                    if (refusal.equals(response)) {
+                        awaitUninterruptibly(resume);
+                    }
+                    counted.add(stored.get());
+                };
+        client.invokeAsync(
+                loyal,
+                HEARTBEAT,
+                (response, failure) -> loyalLoop.set(Thread.currentThread()),
+                60_000);
+        TestCluster.await(Patience.LONG, () -> loyalLoop.get() != null);
+
+        client.invokeAsync(refusing, HEARTBEAT, shared, 60_000);
+        TestCluster.await(Patience.LONG, () -> refusal.equals(stored.get()));
+        client.invokeAsync(loyal, HEARTBEAT, shared, 60_000);
+        TestCluster.await(
+                Patience.LONG,
+                () -> !counted.isEmpty() || loyalLoop.get().getState() == Thread.State.WAITING);
+        resume.countDown();
+
+        TestCluster.await(Patience.LONG, () -> counted.size() == 2);
+        assertThat(counted).containsExactly(refusal, APPENDED);
+    }
+
+    @Test
+    @Tag("slow")
+    void aTransferThatTricklesInDoesNotTimeOut() throws Exception {
+        ByteString data = ByteString.copyFrom(new byte[50_000]);
+        GetFileResponse piece = FILE.toBuilder().setData(data).build();
+        Endpoint peer =
+                listen(
+                        List.of(
+                                Answering.inline(
+                                        AppendEntriesRequest.class,
+                                        (c, r) -> c.sendResponse(APPENDED)),
+                                Answering.inline(
+                                        GetFileRequest.class, (c, r) -> c.sendResponse(piece))));
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Endpoint slow = new Endpoint("127.0.0.1", proxy.getLocalPort());
+            CompletableFuture<Outcome> probe = call(slow, APPEND, 60_000);
+            try (Socket caller = proxy.accept();
+                    Socket callee = new Socket(peer.getIp(), peer.getPort())) {
+                executor.execute(() -> trickle(caller, callee));
+                executor.execute(() -> trickle(callee, caller));
+                assertThat(get(probe).result).isEqualTo(APPENDED);
+
+                CompletableFuture<Outcome> large =
+                        call(slow, APPEND.toBuilder().setData(data).build(), 3_000);
+                CompletableFuture<Outcome> queued = call(slow, GET_FILE, 3_000);
+
+                assertThat(get(large).result).isEqualTo(APPENDED);
+                assertThat(get(queued).result).isEqualTo(piece);
+            }
+        }
+    }
+
+    /** Forwards 10 kB a second, until a socket is closed. */
+    private static void trickle(Socket from, Socket to) {
+        byte[] bytes = new byte[1_000];
+        try {
+            for (int count; (count = from.getInputStream().read(bytes)) > 0; Thread.sleep(100)) {
+                to.getOutputStream().write(bytes, 0, count);
+            }
+        } catch (IOException | InterruptedException closed) {
+            // The test is over.
         }
     }
 

@@ -1,0 +1,100 @@
+package io.raftlock.server.logging;
+
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/**
+ * Writes log lines on a thread of its own, and drops and counts those that the output cannot take.
+ * Logback's asynchronous appender does not count, and an embedded node has no Logback. For use by
+ * any thread.
+ */
+public final class LogQueue {
+    /** The queue of all nodes in this process. */
+    public static final LogQueue SHARED = new LogQueue(16_384, LogQueue::warnOfDropped);
+
+    private static final String AUDIT = "io.raftlock.audit";
+    private static final long FLUSH_MILLIS = 500;
+    private static final long IDLE_SECONDS = 5;
+
+    private final int capacity;
+    private final LongConsumer reportDropped;
+    private final ThreadPoolExecutor writer =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    LogQueue::daemon);
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong unreported = new AtomicLong();
+
+    LogQueue(int capacity, LongConsumer reportDropped) {
+        this.capacity = capacity;
+        this.reportDropped = reportDropped;
+        writer.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task, "raft-lock-log");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private static void warnOfDropped(long lines) {
+        LoggerFactory.getLogger(LogQueue.class)
+                .warn(
+                        "{} log lines were dropped, because the log output was blocked or too slow",
+                        lines);
+    }
+
+    /**
+     * Queues the writing of a line. The last quarter of the queue is kept for warnings and the
+     * audit log.
+     *
+     * @param isWarning whether the level is WARN or ERROR
+     */
+    public void submit(String logger, boolean isWarning, Runnable write) {
+        int limit = isWarning || logger.equals(AUDIT) ? capacity : capacity - capacity / 4;
+        if (writer.getQueue().size() < limit) {
+            writer.execute(() -> write(write));
+        } else {
+            dropped.incrementAndGet();
+            unreported.incrementAndGet();
+        }
+    }
+
+    private void write(Runnable line) {
+        line.run();
+        if (isDropping() && writer.getQueue().size() < capacity / 2) {
+            reportDropped.accept(unreported.getAndSet(0));
+        }
+    }
+
+    /** Returns how many lines have been dropped since the start. */
+    public long dropped() {
+        return dropped.get();
+    }
+
+    /** Whether lines were dropped, and the output has not caught up since. */
+    public boolean isDropping() {
+        return unreported.get() > 0;
+    }
+
+    /** Waits for the queued lines, but only briefly: blocked output must not prevent an exit. */
+    public void flush() {
+        CountDownLatch written = new CountDownLatch(1);
+        writer.execute(written::countDown);
+        try {
+            boolean unused = written.await(FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftlock.server.raft.engine;
+
+import java.lang.reflect.Field;
+
+/** A field of the engine that it has no accessor for, or none that works without its locks. */
+record PrivateField(Object owner, Field field) {
+    static PrivateField of(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return new PrivateField(owner, field);
+        } catch (NoSuchFieldException missing) {
+            throw new IllegalStateException("this version of JRaft is not supported", missing);
+        }
+    }
+
+    /** Returns a field of this field's current value. */
+    PrivateField then(String name) {
+        return of(get(), name);
+    }
+
+    Object get() {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    long getLong() {
+        return ((Number) get()).longValue();
+    }
+
+    void setLong(long value) {
+        try {
+            field.setLong(owner, value);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.raftlock.server.raft.group;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.util.Endpoint;
+
+import io.raftlock.protocol.Response;
+import io.raftlock.server.raft.Failures;
+import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.engine.EnginePositions;
+import io.raftlock.server.raft.engine.NodeInternals;
+import io.raftlock.server.raft.membership.GroupSettings;
+import io.raftlock.server.raft.membership.MemberViews;
+import io.raftlock.server.raft.progress.ProgressWatch;
+import io.raftlock.server.raft.progress.Sample;
+import io.raftlock.server.raft.progress.WatchedNode;
+import io.raftlock.server.raft.storage.DiskSpace;
+import io.raftlock.server.raft.transport.Replication;
+import io.raftlock.server.raft.transport.TransportSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Connects a {@link ProgressWatch} and a {@link SnapshotHold} to the group, and runs them on a
+ * thread of their own. Any thread may read the results, and never waits for the engine or the
+ * state.
+ */
+final class GroupProgress implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);
+
+    private final GroupSettings settings;
+    private final Proposer proposer;
+    private final GroupLeadership leadership;
+    private final ReplicatedState state;
+    private final Supplier<Response.ClusterView> view;
+    private final Supplier<DiskSpace> disk;
+    private final ScheduledExecutorService thread = Engine.progress();
+
+    // Set before the start.
+    private List<Executor> servingThreads = List.of();
+    private long stateLimitBytes = Long.MAX_VALUE;
+
+    private volatile @Nullable ProgressWatch watch;
+    private volatile LongSupplier term = () -> 0;
+
+    GroupProgress(
+            GroupSettings settings,
+            Proposer proposer,
+            GroupLeadership leadership,
+            ReplicatedState state,
+            Supplier<Response.ClusterView> view,
+            Supplier<DiskSpace> disk) {
+        this.settings = settings;
+        this.proposer = proposer;
+        this.leadership = leadership;
+        this.state = state;
+        this.view = view;
+        this.disk = disk;
+    }
+
+    void watchService(List<Executor> threads, long limitBytes) {
+        servingThreads = List.copyOf(threads);
+        stateLimitBytes = limitBytes;
+    }
+
+    void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
+        Running running = new Running(node, log, transport.replication());
+        ProgressWatch started =
+                new ProgressWatch(settings.nodeId(), running, transport.pings(), System.nanoTime());
+        watch = started;
+        term = log::term;
+        Runnable check =
+                () -> {
+                    try {
+                        started.check(System.nanoTime());
+                        running.holdSnapshots();
+                    } catch (RuntimeException | Error failure) {
+                        // The node would otherwise report its last health for ever.
+                        failures.report("the progress watch failed", failure);
+                    }
+                };
+        Future<?> unused =
+                thread.scheduleWithFixedDelay(
+                        check, 0, ProgressWatch.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    long term() {
+        return term.getAsLong();
+    }
+
+    Response.Progress now() {
+        ProgressWatch started = watch;
+        boolean hasLeader = leadership.now().isServing(settings.nodeId());
+        String obstacle = started == null ? "" : started.obstacle();
+        return new Response.Progress(
+                obstacle.isEmpty() && !hasLeader
+                        ? settings.nodeId() + " knows of no leader"
+                        : obstacle,
+                state.graceLeftMillis(),
+                started == null ? List.of() : started.behind());
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+
+    private final class Running implements WatchedNode {
+        private final Node node;
+        private final EnginePositions log;
+        private final Replication replication;
+        private final SnapshotHold hold = new SnapshotHold();
+
+        Running(Node node, EnginePositions log, Replication replication) {
+            this.node = node;
+            this.log = log;
+            this.replication = replication;
+        }
+
+        /** The engine skips every snapshot, timed or requested, that is within its margin. */
+        void holdSnapshots() {
+            long snapshot = log.snapshot();
+            boolean isHeld =
+                    hold.holds(replication.isCatchingUpTo(snapshot), snapshot, System.nanoTime())
+                            && !disk.get().isLow();
+            node.getOptions()
+                    .setSnapshotLogIndexMargin(
+                            isHeld ? Integer.MAX_VALUE : settings.tuning().snapshotMargin());
+        }
+
+        @Override
+        public Sample sample() {
+            return new Sample(
+                    NodeInternals.leads(node),
+                    proposer.outstanding() > 0,
+                    log.appended(),
+                    log.synced(),
+                    log.committed(),
+                    log.applied());
+        }
+
+        @Override
+        public Map<String, Endpoint> voters() {
+            return MemberViews.voters(view.get());
+        }
+
+        @Override
+        public List<Executor> servingThreads() {
+            return servingThreads;
+        }
+
+        @Override
+        public String refusal() {
+            return state.footprintBytes() < stateLimitBytes
+                    ? ""
+                    : "the state has reached the memory limit of the leader " + settings.nodeId();
+        }
+
+        @Override
+        public void transferTo(String voter) {
+            leadership.requestTransfer(
+                    voter,
+                    failure -> failure.ifPresent(why -> LOG.debug("The transfer failed: {}", why)));
+        }
+
+        @Override
+        public void setWithdrawn(boolean isWithdrawn) {
+            replication.setWithdrawn(isWithdrawn);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftlock.server.raft.group;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+
+import io.raftlock.server.raft.Failures;
+import io.raftlock.server.raft.engine.EnginePositions;
+import io.raftlock.server.raft.storage.RollbackMark;
+import io.raftlock.server.raft.transport.Replication;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Stops this node if its log is shorter than what it has acknowledged to the leader. Its vote could
+ * otherwise elect a leader that lacks committed entries. For use by any thread.
+ */
+final class RollbackGuard {
+    private final String self;
+    private final EnginePositions log;
+    private final RollbackMark mark;
+    private final Failures failures;
+    private final AtomicBoolean isRolledBack = new AtomicBoolean();
+
+    RollbackGuard(PeerId self, EnginePositions log, RollbackMark mark, Failures failures) {
+        this.self = self.toString();
+        this.log = log;
+        this.mark = mark;
+        this.failures = failures;
+    }
+
+    boolean isLogIntact(AppendEntriesRequest request) {
+        long acknowledged = Replication.acknowledgedIndex(request);
+        // Read before the term: a newer leader raises that first, and may then truncate the log.
+        long last = log.appended();
+        if (last < acknowledged
+                && request.getTerm() >= log.term()
+                && request.getPeerId().equals(self)
+                && isRolledBack.compareAndSet(false, true)) {
+            mark.setAndStop(
+                    "it acknowledged entry %d in term %d, but its log ends at %d"
+                            .formatted(acknowledged, request.getTerm(), last),
+                    failures);
+        }
+        return !isRolledBack.get();
+    }
+}

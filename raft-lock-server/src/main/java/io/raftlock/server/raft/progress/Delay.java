@@ -1,0 +1,23 @@
+package io.raftlock.server.raft.progress;
+
+/** For how long work has been pending at one stage. */
+record Delay(Stage stage, long millis) {
+    /** The stages of a request. One that is stuck can hold up those that are listed after it. */
+    enum Stage {
+        SYNC("its disk has not synced an entry"),
+        APPLY("it has not applied a committed entry"),
+        SERVE("one of its serving threads has been blocked"),
+        APPEND("its Raft engine has not accepted a command"),
+        COMMIT("a majority has not acknowledged an entry");
+
+        private final String symptom;
+
+        Stage(String symptom) {
+            this.symptom = symptom;
+        }
+    }
+
+    String describe() {
+        return "%s for %d s".formatted(stage.symptom, millis / 1_000);
+    }
+}

@@ -1,0 +1,190 @@
+package io.raftlock.server.raft.progress;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+
+import io.raftlock.server.raft.transport.PeerPings;
+import io.raftlock.server.raft.transport.PeerReport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Watches the age of a node's pending work, makes a leader that is stuck give way, and exchanges
+ * reports with the other nodes. Owned by a thread that does none of that work and waits for none of
+ * its locks. Any thread may read the results.
+ */
+public final class ProgressWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
+
+    /** How often to call {@link #check}. */
+    public static final long INTERVAL_MILLIS = 200;
+
+    /** Work that is pending for this long makes a leader unavailable, and a follower behind. */
+    static final long STALLED_MILLIS = 5_000;
+
+    /**
+     * A pause of the whole process counts no more than this: the work may finish right after it.
+     */
+    private static final long MAX_STEP_MILLIS = 500;
+
+    /** A report has the peak of this many samples, as a slow disk has no delay after each sync. */
+    private static final int PEAK_SAMPLES = 8;
+
+    private static final long TRANSFER_MILLIS = 400;
+    private static final long WITHDRAWAL_MILLIS = 3_000;
+
+    private final String nodeId;
+    private final WatchedNode node;
+    private final PeerPings pings;
+    private final List<ThreadProbe> threads;
+    private final PendingWork work = new PendingWork();
+    private final GiveWayRule rule = new GiveWayRule();
+    private final Timeline cluster = new Timeline();
+    private final Deque<Long> recentDelays = new ArrayDeque<>();
+
+    private long checkedNanos;
+
+    /** The watch's own clock, which skips most of a pause. */
+    private long nowMillis;
+
+    private long withdrawFromMillis;
+    private long withdrawUntilMillis;
+    private boolean isStalled;
+
+    private volatile String obstacle = "";
+    private volatile List<String> behind = List.of();
+
+    public ProgressWatch(String nodeId, WatchedNode node, PeerPings pings, long nowNanos) {
+        this.nodeId = nodeId;
+        this.node = node;
+        this.pings = pings;
+        threads = node.servingThreads().stream().map(ThreadProbe::new).toList();
+        checkedNanos = nowNanos;
+    }
+
+    /** Returns why the leader cannot grant locks, or empty if it can or there is none. */
+    public String obstacle() {
+        return obstacle;
+    }
+
+    /** Returns the ids of the voters that answer, but are stalled or far behind. */
+    public List<String> behind() {
+        return behind;
+    }
+
+    /** Takes a sample, and acts on it. */
+    public void check(long nowNanos) {
+        nowMillis +=
+                Math.min(MAX_STEP_MILLIS, TimeUnit.NANOSECONDS.toMillis(nowNanos - checkedNanos));
+        checkedNanos = nowNanos;
+        Sample sample = node.sample();
+        long blockedMillis =
+                threads.stream()
+                        .mapToLong(thread -> thread.blockedMillis(sample.isLeader(), nowMillis))
+                        .max()
+                        .orElse(0);
+        Delay delay = work.delay(sample, blockedMillis, nowMillis);
+        Map<String, Endpoint> voters = node.voters();
+        List<Voter> others = reachable(voters, nowNanos);
+
+        rule.observe(sample.isLeader(), delay.millis(), others, nowMillis);
+        giveWay(sample.isLeader(), delay, rule.successor(delay.millis(), others, voters.size()));
+        logStall(delay);
+
+        PeerReport own = report(sample, delay);
+        pings.publish(own);
+        pings.setUrgent(sample.isLeader() && delay.millis() >= 2 * INTERVAL_MILLIS);
+        List<Voter> all = new ArrayList<>(others);
+        all.add(new Voter(nodeId, 0, Optional.of(own)));
+        assess(all);
+    }
+
+    private List<Voter> reachable(Map<String, Endpoint> voters, long nowNanos) {
+        List<Voter> others = new ArrayList<>();
+        for (Map.Entry<String, Endpoint> voter : voters.entrySet()) {
+            PeerPings.Reply reply = pings.lastReply(voter.getValue()).orElse(null);
+            if (reply != null && !voter.getKey().equals(nodeId)) {
+                long silentMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - reply.nanos());
+                others.add(new Voter(voter.getKey(), silentMillis, reply.report()));
+            }
+        }
+        return others;
+    }
+
+    /**
+     * A transfer needs a working engine, and a successor that has the whole log. Failing that, the
+     * leader falls silent until the others have had time for an election. A follower that would
+     * have to give way does not run for election in the first place.
+     */
+    private void giveWay(boolean isLeader, Delay delay, Optional<String> successor) {
+        if (isLeader && successor.isPresent() && nowMillis >= withdrawUntilMillis) {
+            LOG.warn("gives up leadership: {}", delay.describe());
+            rule.gaveWay();
+            withdrawFromMillis = nowMillis;
+            if (delay.stage() != Delay.Stage.COMMIT) {
+                node.transferTo(successor.get());
+                withdrawFromMillis += TRANSFER_MILLIS;
+            }
+            withdrawUntilMillis = withdrawFromMillis + WITHDRAWAL_MILLIS;
+        }
+        node.setWithdrawn(
+                (nowMillis >= withdrawFromMillis && nowMillis < withdrawUntilMillis)
+                        || (!isLeader && successor.isPresent()));
+    }
+
+    private void logStall(Delay delay) {
+        if (!isStalled && delay.millis() >= STALLED_MILLIS) {
+            isStalled = true;
+            LOG.warn("this node is stalled: {}", delay.describe());
+        } else if (isStalled && delay.millis() < GiveWayRule.PATIENCE_MILLIS) {
+            isStalled = false;
+            LOG.info("this node is no longer stalled");
+        }
+    }
+
+    private PeerReport report(Sample sample, Delay delay) {
+        recentDelays.addLast(delay.millis());
+        if (recentDelays.size() > PEAK_SAMPLES) {
+            recentDelays.removeFirst();
+        }
+        String why =
+                delay.millis() >= STALLED_MILLIS
+                        ? "the leader %s is stalled: %s".formatted(nodeId, delay.describe())
+                        : node.refusal();
+        return new PeerReport(
+                sample.isLeader(),
+                sample.position(),
+                Collections.max(recentDelays),
+                rule.handovers(),
+                sample.isLeader() ? why : "");
+    }
+
+    private void assess(List<Voter> all) {
+        cluster.reach(all.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
+        behind = all.stream().filter(this::isBehind).map(Voter::id).sorted().toList();
+        // A blocked engine may still claim to lead, but its successor is further on.
+        obstacle =
+                all.stream()
+                        .filter(Voter::isLeader)
+                        .max(Comparator.comparingLong(Voter::position))
+                        .flatMap(Voter::report)
+                        .map(PeerReport::obstacle)
+                        .orElse("");
+    }
+
+    private boolean isBehind(Voter voter) {
+        long lagMillis = cluster.ageAfter(voter.position(), nowMillis - voter.silentMillis());
+        return voter.report().isPresent()
+                && Math.max(lagMillis, voter.delayMillis()) >= STALLED_MILLIS;
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftlock.server.raft.progress;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Remembers when a log reached each position, in order to tell the age of a backlog. */
+final class Timeline {
+    /** With five samples a second, ages of up to 13 minutes are exact, and older ones too low. */
+    private static final int MAX_MARKS = 4_096;
+
+    private final NavigableMap<Long, Long> reachedMillis = new TreeMap<>();
+
+    /** Notes the end of the log, which may also move back. */
+    void reach(long index, long nowMillis) {
+        reachedMillis.tailMap(index, false).clear();
+        reachedMillis.putIfAbsent(index, nowMillis);
+        if (reachedMillis.size() > MAX_MARKS) {
+            reachedMillis.pollFirstEntry();
+        }
+    }
+
+    /** Returns the age of the first entry after that index, or 0 if there is none. */
+    long ageAfter(long index, long nowMillis) {
+        Map.Entry<Long, Long> next = reachedMillis.higherEntry(index);
+        return next == null ? 0 : Math.max(0, nowMillis - next.getValue());
+    }
+
+    /** Notes the end of the log, forgets what is done, and returns the age of the rest. */
+    long backlogAge(long done, long end, long nowMillis) {
+        reach(end, nowMillis);
+        reachedMillis.headMap(done, true).clear();
+        return ageAfter(done, nowMillis);
+    }
+}

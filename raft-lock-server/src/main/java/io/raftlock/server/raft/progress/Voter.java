@@ -1,0 +1,29 @@
+package io.raftlock.server.raft.progress;
+
+import io.raftlock.server.raft.transport.PeerReport;
+
+import java.util.Optional;
+
+/**
+ * Another voter that answers pings.
+ *
+ * @param silentMillis the time since its last answer
+ * @param report empty for an older version, which is assumed to be well
+ */
+record Voter(String id, long silentMillis, Optional<PeerReport> report) {
+    long delayMillis() {
+        return report.map(PeerReport::delayMillis).orElse(0L);
+    }
+
+    long position() {
+        return report.map(PeerReport::position).orElse(0L);
+    }
+
+    int handovers() {
+        return report.map(PeerReport::handovers).orElse(0);
+    }
+
+    boolean isLeader() {
+        return report.map(PeerReport::isLeader).orElse(false);
+    }
+}

@@ -1,0 +1,27 @@
+package io.raftlock.server.raft.progress;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** What the {@link ProgressWatch} needs of its node. No method may block or wait for a lock. */
+public interface WatchedNode {
+    Sample sample();
+
+    /** Returns the Raft addresses of all voters, by id. */
+    Map<String, Endpoint> voters();
+
+    /** Returns the threads without which a leader cannot serve. */
+    List<Executor> servingThreads();
+
+    /** Returns why the node, as leader, would refuse new locks although it works; or empty. */
+    String refusal();
+
+    /** Starts a leadership transfer. */
+    void transferTo(String voter);
+
+    /** See {@link io.raftlock.server.raft.transport.Replication#setWithdrawn}. */
+    void setWithdrawn(boolean isWithdrawn);
+}

@@ -1,0 +1,46 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/**
+ * Keeps the engine from counting a refused heartbeat as an accepted one. For use by any thread.
+ *
+ * <p>To confirm its leadership, the engine gives all peers the same closure, which stores a
+ * response and then, in a separate step, counts whatever is stored. An acceptance that arrives
+ * between the two steps of a refusal would count twice, so a refusal is handled alone. Acceptances
+ * may overlap: they are interchangeable, and one that waits for its replicator must not hold up the
+ * other peers.
+ */
+final class HeartbeatResponses {
+    private final ReadWriteLock handling = new ReentrantReadWriteLock();
+
+    InvokeCallback guard(InvokeCallback engine) {
+        return new InvokeCallback() {
+            @Override
+            public void complete(@Nullable Object response, @Nullable Throwable failure) {
+                boolean isRefusal =
+                        response instanceof AppendEntriesResponse append && !append.getSuccess();
+                Lock lock = isRefusal ? handling.writeLock() : handling.readLock();
+                lock.lock();
+                try {
+                    engine.complete(response, failure);
+                } finally {
+                    lock.unlock();
+                }
+            }
+
+            @Override
+            public @Nullable Executor executor() {
+                return engine.executor();
+            }
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftlock.server.raft.transport;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A node's report on its own progress. It travels in a field of the response to a ping, which older
+ * versions ignore.
+ *
+ * @param position the last entry that it has both synced and applied
+ * @param delayMillis the longest time for which its work has recently been pending
+ * @param handovers how many leaders in a row have given way without the cluster recovering
+ * @param obstacle why it cannot grant locks although it leads, or empty
+ */
+public record PeerReport(
+        boolean isLeader, long position, long delayMillis, int handovers, String obstacle) {
+    private static final int FIELD = 15;
+    private static final int NUMBERS = 4;
+
+    UnknownFieldSet encode() {
+        UnknownFieldSet.Field field =
+                UnknownFieldSet.Field.newBuilder()
+                        .addVarint(isLeader ? 1 : 0)
+                        .addVarint(position)
+                        .addVarint(delayMillis)
+                        .addVarint(handovers)
+                        .addLengthDelimited(ByteString.copyFromUtf8(obstacle))
+                        .build();
+        return UnknownFieldSet.newBuilder().addField(FIELD, field).build();
+    }
+
+    static Optional<PeerReport> decode(UnknownFieldSet fields) {
+        List<Long> numbers = fields.getField(FIELD).getVarintList();
+        List<ByteString> texts = fields.getField(FIELD).getLengthDelimitedList();
+        if (numbers.size() < NUMBERS || texts.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new PeerReport(
+                        numbers.get(0) != 0,
+                        numbers.get(1),
+                        numbers.get(2),
+                        numbers.get(3).intValue(),
+                        texts.get(0).toStringUtf8()));
+    }
+}

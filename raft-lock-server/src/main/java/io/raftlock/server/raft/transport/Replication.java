@@ -1,0 +1,139 @@
+package io.raftlock.server.raft.transport;
+
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Observes what a leader sends to its followers and what they acknowledge, and can withdraw a node
+ * from leading. Takes no lock of the engine, so it works while that is blocked. For use by any
+ * thread.
+ */
+public final class Replication {
+    /** A field of append requests that the engine and older versions ignore. */
+    private static final int ACKNOWLEDGED_FIELD = 100;
+
+    /** A follower that has received nothing for this long is not catching up. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * The last entry that a follower has acknowledged as synced.
+     *
+     * @param peerId differs for a replacement at the same address
+     * @param term of the leader. In a later term, the entry may rightly be truncated
+     */
+    private record Match(String peerId, long term, long index, long nanos) {
+        boolean isFor(AppendEntriesRequest request) {
+            return term == request.getTerm() && peerId.equals(request.getPeerId());
+        }
+    }
+
+    private final Map<Endpoint, Match> matches = new ConcurrentHashMap<>();
+    private final AtomicInteger snapshotTransfers = new AtomicInteger();
+    private volatile boolean isWithdrawn;
+
+    /**
+     * Sets whether this node is withdrawn. It then sends nothing that would keep the others from
+     * electing a leader, and does not run for election. It still votes and follows.
+     */
+    public void setWithdrawn(boolean withdrawn) {
+        isWithdrawn = withdrawn;
+    }
+
+    boolean suppresses(Message request) {
+        return isWithdrawn
+                && (request instanceof AppendEntriesRequest
+                        || request instanceof InstallSnapshotRequest
+                        || (request instanceof RequestVoteRequest vote && vote.getPreVote()));
+    }
+
+    /** Whether a follower is receiving a snapshot, or the entries before that index. */
+    public boolean isCatchingUpTo(long index) {
+        long now = System.nanoTime();
+        return snapshotTransfers.get() > 0
+                || matches.values().stream()
+                        .anyMatch(match -> match.index < index && now - match.nanos < IDLE_NANOS);
+    }
+
+    /**
+     * Returns what the receiver has acknowledged in the request's term, or 0 if it does not say.
+     */
+    public static long acknowledgedIndex(AppendEntriesRequest request) {
+        List<Long> values = request.getUnknownFields().getField(ACKNOWLEDGED_FIELD).getVarintList();
+        return values.isEmpty() ? 0 : values.get(0);
+    }
+
+    /** Adds the {@link #acknowledgedIndex} to a heartbeat or a probe. */
+    Message annotate(Endpoint peer, Message request) {
+        if (!(request instanceof AppendEntriesRequest append) || append.getEntriesCount() > 0) {
+            return request;
+        }
+        Match match = matches.get(peer);
+        if (match == null || !match.isFor(append)) {
+            return request;
+        }
+        UnknownFieldSet.Field index =
+                UnknownFieldSet.Field.newBuilder().addVarint(match.index).build();
+        return append.toBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(ACKNOWLEDGED_FIELD, index).build())
+                .build();
+    }
+
+    /** Must be followed by exactly one call of {@link #ended}. */
+    void sending(Message request) {
+        if (request instanceof InstallSnapshotRequest) {
+            snapshotTransfers.incrementAndGet();
+        }
+    }
+
+    void ended(Endpoint peer, Message request, @Nullable Object response) {
+        if (request instanceof InstallSnapshotRequest) {
+            snapshotTransfers.decrementAndGet();
+        } else if (request instanceof AppendEntriesRequest append
+                && response instanceof AppendEntriesResponse result
+                && result.getSuccess()
+                && append.getEntriesCount() > 0) {
+            long index = append.getPrevLogIndex() + append.getEntriesCount();
+            matches.put(
+                    peer,
+                    new Match(append.getPeerId(), append.getTerm(), index, System.nanoTime()));
+        }
+    }
+
+    /** Returns a callback that calls {@link #ended} before the engine learns the outcome. */
+    InvokeCallback observe(Endpoint peer, Message request, InvokeCallback engine) {
+        return new InvokeCallback() {
+            @Override
+            public void complete(@Nullable Object response, @Nullable Throwable failure) {
+                ended(peer, request, response);
+                engine.complete(response, failure);
+            }
+
+            @Override
+            public @Nullable Executor executor() {
+                return engine.executor();
+            }
+        };
+    }
+
+    /** Forgets former members. */
+    void retain(Collection<Endpoint> peers) {
+        matches.keySet().retainAll(peers);
+    }
+}

@@ -1,0 +1,180 @@
+package io.raftlock.server.raft.group;
+
+import static io.raftlock.server.raft.group.TestGroup.await;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlock.server.Patience;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.metrics.ClusterHealth;
+import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.Polling;
+import io.raftlock.server.raft.Tuning;
+import io.raftlock.server.raft.engine.Engine;
+import io.raftlock.server.raft.transport.LinkFaults;
+import io.raftlock.server.raft.transport.RaftMessage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** Nodes that run and answer heartbeats, but do not do their work. */
+class HalfWorkingFaultsTest {
+    @TempDir Path root;
+
+    private final Set<String> stuck = ConcurrentHashMap.newKeySet();
+    private TestGroup group;
+
+    @BeforeEach
+    void start() throws Exception {
+        group = new TestGroup(root, 3, new Tuning(1_000, 200, 0, 0, 8, 16_384));
+        for (String id : List.of("n1", "n2", "n3")) {
+            group.observers.put(
+                    id,
+                    List.of(
+                            (index, term, entry) ->
+                                    Polling.until(
+                                            () -> !stuck.contains(id),
+                                            Polling.deadlineIn(Patience.LONG.multipliedBy(2)))));
+        }
+        group.startAll();
+        group.openSession();
+        group.awaitEqualStates();
+    }
+
+    @AfterEach
+    void stop() {
+        stuck.clear();
+        group.close();
+    }
+
+    @Test
+    void aLeaderThatCannotApplyGivesWayAndIsReportedAsBehind() {
+        String first = group.leaderId();
+        stuck.add(first);
+        group.leader().propose(new Command.Stamp(), verdict -> {});
+
+        await(() -> !group.leaderId().equals(first), "another node leads");
+        assertThat(group.perform(new Command.Stamp())).isEqualTo(new Outcome.Done());
+        await(() -> group.leader().progress().behind().equals(List.of(first)), "it is behind");
+        assertThat(
+                        new ClusterHealth(
+                                        group.leader().view().members(), group.leader().progress())
+                                .warnings())
+                .containsExactly(
+                        "failure tolerance is 0 instead of 1 ("
+                                + first
+                                + " is stalled or far behind)");
+
+        stuck.clear();
+        await(() -> group.leader().progress().behind().isEmpty(), "it has caught up");
+        assertThat(group.fatal).isEmpty();
+    }
+
+    @Test
+    void aLeaderWithABlockedServingThreadGivesWay() throws Exception {
+        String id = group.follower();
+        group.halt(id);
+        AtomicBoolean isBlocked = new AtomicBoolean();
+        RaftGroup node = group.node(id, Engine.snapshots());
+        node.watchService(
+                List.of(
+                        task -> {
+                            if (!isBlocked.get()) {
+                                task.run();
+                            }
+                        }),
+                Long.MAX_VALUE);
+        group.start(id, node);
+        group.makeLeader(id);
+
+        isBlocked.set(true);
+
+        await(() -> !group.leaderId().equals(id), "another node leads");
+    }
+
+    @Test
+    void aClusterThatIsStuckEverywhereKeepsItsLeaderAndAllNodesSaySo() {
+        String leader = group.leaderId();
+        stuck.addAll(group.nodes.keySet());
+        group.leader().propose(new Command.Stamp(), verdict -> {});
+
+        String reason =
+                "the leader " + leader + " is stalled: it has not applied a committed entry";
+        group.nodes
+                .values()
+                .forEach(
+                        node -> await(() -> node.progress().obstacle().startsWith(reason), reason));
+
+        stuck.clear();
+        group.nodes
+                .values()
+                .forEach(node -> await(() -> node.progress().obstacle().isEmpty(), "it can grant"));
+    }
+
+    @Test
+    void anElectionSucceedsIfVotesTakeLongerThanItsTimeout() {
+        group.faults =
+                (from, to, message) ->
+                        LinkFaults.Fate.delayed(
+                                Duration.ofMillis(
+                                        message == RaftMessage.REQUEST_VOTE_RESPONSE
+                                                        && isCandidate(to.toString())
+                                                ? 1_500
+                                                : 0));
+        group.halt(group.leaderId());
+
+        assertThat(group.perform(new Command.Stamp())).isEqualTo(new Outcome.Done());
+    }
+
+    /** A pre-vote, which a follower requests, needs no disk. */
+    private boolean isCandidate(String address) {
+        return group.members.stream()
+                .filter(member -> member.raftAddress().equals(address))
+                .map(member -> group.nodes.get(member.id()))
+                .anyMatch(node -> node != null && node.leadership().role().equals("CANDIDATE"));
+    }
+
+    @Test
+    void aNodeWhoseDiskWasRolledBackStopsAndStaysDown() throws Exception {
+        String id = group.follower();
+        group.halt(id);
+        Path copy = root.resolve("copy");
+        try (Stream<Path> files = Files.walk(group.data(id))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(group.data(id).relativize(file)));
+            }
+        }
+        group.start(id);
+        group.openSession();
+        group.awaitEqualStates();
+        group.halt(id);
+        Files.move(group.data(id), root.resolve("newer"));
+        Files.move(copy, group.data(id));
+
+        group.start(id);
+
+        await(() -> !group.fatal.isEmpty(), "it stops");
+        assertThat(group.fatal)
+                .singleElement()
+                .asString()
+                .startsWith(id)
+                .contains("rolled back", "members replace " + id);
+        group.haltAll();
+        assertThatThrownBy(() -> group.start(id))
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContaining("rolled back");
+    }
+}

@@ -1,0 +1,29 @@
+package io.raftlock.server.raft.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+
+class SnapshotHoldTest {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    private final SnapshotHold hold = new SnapshotHold();
+
+    @Test
+    void snapshotsWaitUntilShortlyAfterTheFollowerHasCaughtUp() {
+        assertThat(hold.holds(false, 7, 0)).isFalse();
+        assertThat(hold.holds(true, 7, 60 * SECOND)).isTrue();
+        assertThat(hold.holds(false, 7, 61 * SECOND)).isTrue();
+        assertThat(hold.holds(false, 7, 63 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aFollowerThatNeverCatchesUpOnlyDelaysEachSnapshot() {
+        long longest = SnapshotHold.LONGEST.toNanos();
+        assertThat(hold.holds(true, 7, 0)).isTrue();
+        assertThat(hold.holds(true, 7, longest)).isFalse();
+        assertThat(hold.holds(true, 8, longest + SECOND)).isTrue();
+    }
+}

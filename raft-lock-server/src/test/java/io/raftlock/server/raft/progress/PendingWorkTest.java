@@ -1,0 +1,60 @@
+package io.raftlock.server.raft.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PendingWorkTest {
+    private final PendingWork work = new PendingWork();
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, 9, 9, 9, 9, SYNC, 0",
+        "true, false, 9, 8, 9, 9, SYNC, 3000",
+        "true, true, 9, 8, 8, 8, SYNC, 3000",
+        "true, true, 9, 9, 8, 8, COMMIT, 3000",
+        "false, false, 9, 9, 8, 8, SYNC, 0",
+        "true, true, 9, 9, 9, 8, APPLY, 3000",
+        "true, true, 9, 9, 9, 9, APPEND, 3000"
+    })
+    void workAgesAtTheStageWhereItStands(
+            boolean isLeader,
+            boolean hasProposals,
+            long appended,
+            long synced,
+            long committed,
+            long applied,
+            Delay.Stage stage,
+            long millis) {
+        Sample sample = new Sample(isLeader, hasProposals, appended, synced, committed, applied);
+        assertThat(work.delay(sample, 0, 1_000).millis()).isZero();
+        assertThat(work.delay(sample, 0, 4_000)).isEqualTo(new Delay(stage, millis));
+    }
+
+    @Test
+    void aLongReplayIsNoDelay() {
+        for (int second = 0; second < 60; second++) {
+            assertThat(
+                            work.delay(
+                                            new Sample(true, true, 900, 900, 900, second),
+                                            0,
+                                            1_000L * second)
+                                    .millis())
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aDiskThatMovesButFallsBehindIsDelayed() {
+        long millis = 0;
+        for (long second = 0; second <= 10; second++) {
+            long end = 1_000 * second;
+            millis =
+                    work.delay(new Sample(true, false, end, end / 4, end, end), 0, 1_000 * second)
+                            .millis();
+        }
+        assertThat(millis).isEqualTo(7_000);
+    }
+}
