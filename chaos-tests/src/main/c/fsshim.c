@@ -6,6 +6,7 @@
  * FSSHIM_PREFIX  real path of the folder that is meant; without it all files are
  *
  * A sync that is told to fail does not reach the file system at all, and neither does a write.
+ * A write to a file that was opened with O_DSYNC or O_SYNC counts as a sync too.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -30,11 +31,12 @@ struct control {
     int64_t sync_delay_micros;
     int64_t sync_fail_percent;
     int64_t no_space_percent;
-    int64_t unused;
+    int64_t output_blocked;
     int64_t syncs_seen;
     int64_t syncs_delayed;
     int64_t syncs_failed;
     int64_t writes_failed;
+    int64_t outputs_held;
 };
 _Static_assert(offsetof(struct control, syncs_seen) == 32, "as in FsShim.java");
 _Static_assert(offsetof(struct control, writes_failed) == 56, "as in FsShim.java");
@@ -134,10 +136,35 @@ static int sync_fails(int fd)
     return 0;
 }
 
-/* Returns whether this write has to fail for want of space. Leaves errno alone if it must not. */
+/* Blocks the standard output and error, like a pipe that nobody reads. */
+static void wait_while_blocked(int fd)
+{
+    if ((fd == STDOUT_FILENO || fd == STDERR_FILENO) && order(&control->output_blocked)) {
+        count(&control->outputs_held);
+        while (order(&control->output_blocked)) {
+            wait_micros(10000);
+        }
+    }
+}
+
+/* Asks for the flags only during a fault, as that is a system call for each write. */
+static int is_faulty_sync(int fd)
+{
+    if (order(&control->sync_delay_micros) == 0 && order(&control->sync_fail_percent) == 0) {
+        return 0;
+    }
+    int flags = fcntl(fd, F_GETFL);
+    return flags != -1 && (flags & O_DSYNC) != 0;
+}
+
+/* Returns whether this write has to fail; delays it first. Leaves errno alone if it must not. */
 static int write_fails(int fd)
 {
     int before = errno;
+    wait_while_blocked(fd);
+    if (is_faulty_sync(fd) && sync_fails(fd)) {
+        return 1;
+    }
     if (happens(order(&control->no_space_percent)) && is_meant(fd)) {
         count(&control->writes_failed);
         errno = ENOSPC;

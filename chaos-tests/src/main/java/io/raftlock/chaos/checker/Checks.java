@@ -39,7 +39,9 @@ public final class Checks {
                     new KeyReplyCheck(),
                     new ForcedReleaseCheck(),
                     new QuotaCheck(),
-                    new UserCheck());
+                    new UserCheck(),
+                    new ProgressCheck(),
+                    new HealthCheck());
 
     private Checks() {}
 }

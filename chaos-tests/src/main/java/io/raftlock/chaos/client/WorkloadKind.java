@@ -28,6 +28,8 @@ public enum WorkloadKind {
     SESSIONS,
     /** Holds many of thousands of locks in many sessions. */
     MANY_KEYS,
+    /** The same at a low rate and with the default TTL, to measure gaps between grants. */
+    STEADY,
     /** Reads what a session holds. */
     HOLDER_READS,
     /** Retries requests under their number. */

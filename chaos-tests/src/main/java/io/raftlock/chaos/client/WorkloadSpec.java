@@ -33,6 +33,7 @@ public record WorkloadSpec(
 
     private static final int HOLD_MILLIS = 10;
     private static final int FORCES_PER_SECOND = 10;
+    private static final int STEADY_ACQUIRES_PER_SECOND = 10;
     private static final int SWEPT_LOCKS = 20;
     private static final int SWEEPS_PER_SECOND = 1_000;
 
@@ -62,6 +63,17 @@ public record WorkloadSpec(
             case HAND_OFF -> usual(kind, "hand-off", 1, HandOffs.ACTORS, 1, ttlMillis, 0);
             case SESSIONS -> usual(kind, "session", 4, 3, 1, ttlMillis, 0);
             case MANY_KEYS -> usual(kind, "key", 10_000, 4, 8, ttlMillis, 0);
+            case STEADY ->
+                    new WorkloadSpec(
+                            kind,
+                            "steady",
+                            10_000,
+                            8,
+                            8,
+                            ttlMillis,
+                            0,
+                            0,
+                            STEADY_ACQUIRES_PER_SECOND);
             case HOLDER_READS -> usual(kind, "read", 3, 2, 1, ttlMillis, 0);
             case RETRIES -> usual(kind, "retry", 3, 2, 1, ttlMillis, 0);
             case IDLE -> usual(kind, "idle", 3, 2, 1, ttlMillis, 0);

@@ -91,6 +91,12 @@ final class NetworkFaults {
         return new Shaped(touching(targets), shape);
     }
 
+    /** Loses the large packets from the first target to the other nodes. */
+    ActiveFault loseLarge(Targets targets, int maxBytes) {
+        return new Shaped(
+                Partitions.outwards(targets.nodes().get(0), nodes), Shape.packetLimit(maxBytes));
+    }
+
     private Set<Link> touching(Targets targets) {
         Set<Link> links = new HashSet<>();
         for (String one : everybody()) {

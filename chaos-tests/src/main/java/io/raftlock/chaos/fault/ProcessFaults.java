@@ -1,5 +1,6 @@
 package io.raftlock.chaos.fault;
 
+import io.raftlock.chaos.host.FsShim;
 import io.raftlock.chaos.host.LoopDisk;
 import io.raftlock.chaos.host.ProcessControl;
 
@@ -131,6 +132,17 @@ final class ProcessFaults {
             long millis = pids.stream().mapToLong(pid -> control.throttled(pid).toMillis()).sum();
             pids.forEach(control::unlimited);
             return millis > 0 ? "kept from running for " + millis + " ms" : "";
+        };
+    }
+
+    /** Blocks the output of a node, like a log collector that is stuck. */
+    static ActiveFault blockLog(FaultTools host) {
+        FsShim shim = host.requireFiles();
+        long before = shim.outputsHeld();
+        shim.blockOutput(true);
+        return () -> {
+            shim.blockOutput(false);
+            return shim.outputsHeld() > before ? "a write of its log output was blocked" : "";
         };
     }
 

@@ -71,7 +71,8 @@ public final class SupportedFaults {
                     STRAND,
                     JAM,
                     CLIENT_CUT,
-                    SWIZZLE ->
+                    SWIZZLE,
+                    LOSE_LARGE ->
                     unless(Network.Ability.CUT);
             case RESET, RESET_LINK, RESET_STORM, RESET_BURST -> unless(Network.Ability.RESET);
             case CLOSE -> unless(Network.Ability.CLOSE);
@@ -87,7 +88,8 @@ public final class SupportedFaults {
                     CLOCK_EPOCH,
                     SLOW_DISK,
                     SYNC_ERROR,
-                    DISK_FULL ->
+                    DISK_FULL,
+                    BLOCK_LOG ->
                     unless(Capability.SHIMS);
             case STALL_DISK -> unless(hasDisks ? Capability.DISK_FREEZE : Capability.SHIMS);
             case DEAD_DISK, POWER_CUT ->

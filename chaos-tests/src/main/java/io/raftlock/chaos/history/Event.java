@@ -19,6 +19,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = Event.NodeStarted.class, name = "node-started"),
     @JsonSubTypes.Type(value = Event.NodeEnded.class, name = "node-ended"),
     @JsonSubTypes.Type(value = Event.NodeSeen.class, name = "node-seen"),
+    @JsonSubTypes.Type(value = Event.HealthSeen.class, name = "health-seen"),
     @JsonSubTypes.Type(value = Event.MemberChange.class, name = "member-change"),
     @JsonSubTypes.Type(value = Event.FaultBegan.class, name = "fault-began"),
     @JsonSubTypes.Type(value = Event.FaultEnded.class, name = "fault-ended"),
@@ -217,6 +218,10 @@ public sealed interface Event {
             int sessions,
             int holds,
             int waiters)
+            implements Event {}
+
+    /** Whether a node's health page and its metric said that the cluster can grant locks. */
+    record HealthSeen(long atNanos, String node, boolean byPage, boolean byMetric)
             implements Event {}
 
     /** The changes of the cluster's members. */

@@ -14,10 +14,12 @@ public final class FsShim implements Shim {
     private static final int SYNC_DELAY_MICROS = 0;
     private static final int SYNC_FAIL_PERCENT = 1;
     private static final int NO_SPACE_PERCENT = 2;
+    private static final int OUTPUT_BLOCKED = 3;
     private static final int SYNCS_SEEN = 4;
     private static final int SYNCS_DELAYED = 5;
     private static final int SYNCS_FAILED = 6;
     private static final int WRITES_FAILED = 7;
+    private static final int OUTPUTS_HELD = 8;
 
     private final Path library;
     private final Path file;
@@ -80,7 +82,17 @@ public final class FsShim implements Shim {
         numbers.set(NO_SPACE_PERCENT, percent(percent));
     }
 
-    /** Ends all faults; what was counted stays. */
+    /** Sets whether writes to the standard output and error block. */
+    public void blockOutput(boolean isBlocked) {
+        numbers.set(OUTPUT_BLOCKED, isBlocked ? 1 : 0);
+    }
+
+    /** Returns how many such writes have been blocked. */
+    public long outputsHeld() {
+        return numbers.get(OUTPUTS_HELD);
+    }
+
+    /** Ends all faults of the disk; what was counted stays. */
     public void heal() {
         syncDelay(Duration.ZERO);
         failSyncs(0);

@@ -18,6 +18,9 @@ final class Line {
     private static final int PIECES_PER_SECOND = 50;
     private static final int LEAST_PIECE = 256;
 
+    /** Of IP and TCP with timestamps. */
+    private static final int HEADER_BYTES = 52;
+
     private final AtomicLong hits;
     private boolean isCut;
     private Shape shape = Shape.PLAIN;
@@ -40,6 +43,11 @@ final class Line {
 
     boolean isCut() {
         return isCut;
+    }
+
+    /** Whether so many bytes, sent at once, fit into a packet that gets through. */
+    boolean passes(int bytes) {
+        return shape.maxPacketBytes() == 0 || HEADER_BYTES + bytes <= shape.maxPacketBytes();
     }
 
     /** Whether bytes pass as they come. */

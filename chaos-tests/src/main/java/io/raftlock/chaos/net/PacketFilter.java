@@ -114,6 +114,13 @@ final class PacketFilter {
                     .append(share(shape.lossPercent()))
                     .append("counter name losses drop\n");
         }
+        if (shape.maxPacketBytes() > 0) {
+            rules.append("add rule bridge chaos shapes ")
+                    .append(pair)
+                    .append(
+                            "ip length > %d counter name losses drop\n"
+                                    .formatted(shape.maxPacketBytes()));
+        }
         if (shape.bytesPerSecond() > 0) {
             rules.append("add rule bridge chaos shapes ")
                     .append(pair)

@@ -116,6 +116,9 @@ final class Pipe {
         long now = System.nanoTime();
         Kept next = kept.peek();
         while (next != null && (line.isPlain() || next.dueNanos() - now <= 0)) {
+            if (!line.passes(next.bytes().readableBytes())) {
+                return;
+            }
             kept.remove();
             keptBytes -= next.bytes().readableBytes();
             handOn(to, next);

@@ -50,6 +50,11 @@ public final class StatusProbe {
         for (int i = 1; i < args.length; i++) {
             StatusProbe watch = new StatusProbe(args[i], System.out);
             Daemons.start("watch-" + args[i], () -> watch.run(intervalNanos));
+            if (System.getenv(StatusWatcher.HEALTH_VARIABLE) != null) {
+                Daemons.start(
+                        "health-" + args[i],
+                        () -> HealthProbe.run(watch.node, SECURITY, watch::print));
+            }
         }
         while (System.in.read() >= 0) {
             // There is no input. Its end means that the harness has exited.

@@ -25,6 +25,9 @@ import java.util.function.Consumer;
  * thread of its own reads the output of that program. Thread-safe.
  */
 public final class StatusWatcher implements AutoCloseable {
+    /** If this variable is set on its host, the program also polls health pages and metrics. */
+    public static final String HEALTH_VARIABLE = "RAFT_LOCK_CHAOS_HEALTH";
+
     private static final String LEADER = "LEADER";
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration END_BOUND = Duration.ofSeconds(5);
@@ -130,6 +133,8 @@ public final class StatusWatcher implements AutoCloseable {
             latest.put(seen.node(), seen);
             failures.remove(seen.node());
             events.accept(seen);
+        } else if (event instanceof Event.HealthSeen) {
+            events.accept(event);
         } else if (event instanceof Event.Noted failed
                 && failures.put(failed.where(), failed.text()) == null) {
             events.accept(failed);

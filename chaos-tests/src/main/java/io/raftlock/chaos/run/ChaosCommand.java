@@ -4,6 +4,7 @@ import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.host.Capabilities;
 import io.raftlock.chaos.host.HostProbe;
 import io.raftlock.chaos.schedule.FaultKind;
+import io.raftlock.chaos.schedule.HalfWorkingSchedules;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Schedules;
 import io.raftlock.harness.cluster.Distribution;
@@ -72,7 +73,7 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Schedule file of an earlier run, or the name of a stored schedule.")
     private @Nullable String schedule;
 
-    @Option(names = "--smoke", description = "The four schedules that every build runs.")
+    @Option(names = "--smoke", description = "The five schedules that every build runs.")
     private boolean smoke;
 
     @Option(names = "--controls", description = "Runs with planted bugs, each of which must fail.")
@@ -126,6 +127,12 @@ public final class ChaosCommand implements Callable<Integer> {
             description =
                     "A random run that only resets, closes and refuses connections, and fails if the leader changes.")
     private boolean resets;
+
+    @Option(
+            names = "--half-working",
+            description =
+                    "A random run with a light load and one half-working node at a time, which fails if grants stop for 5 s.")
+    private boolean halfWorking;
 
     @Option(
             names = "--tls",
@@ -207,14 +214,14 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private void check() {
         require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5, but was " + nodes);
+        boolean isRandom =
+                schedule == null && judged == null && lostDisks == null && !smoke && !controls;
         require(
-                !resets
-                        || (schedule == null
-                                && judged == null
-                                && lostDisks == null
-                                && !smoke
-                                && !controls),
+                !resets || isRandom,
                 "--resets generates its own schedule, so it can only be combined with the options of random runs");
+        require(
+                !halfWorking || (isRandom && !resets),
+                "--half-working generates its own schedule, so it can only be combined with the options of random runs");
         require(minutes > 0, "--minutes must be positive, but was " + minutes);
         require(
                 lostDisks == null || lostDisks > 0,
@@ -329,6 +336,11 @@ public final class ChaosCommand implements Callable<Integer> {
             require(!kinds.isEmpty(), "this machine supports none of these faults: " + only);
         }
         long millis = Duration.ofMinutes(minutes).toMillis();
+        if (halfWorking) {
+            Schedule drawn = HalfWorkingSchedules.draw(from, nodes, kinds, millis);
+            require(!drawn.steps().isEmpty(), "--half-working uses none of these faults: " + kinds);
+            return drawn.withTls(tls != null && tls);
+        }
         List<String> clients =
                 server == null ? Clients.draw(from) : Clients.drawForOtherBuild(from);
         if (resets) {

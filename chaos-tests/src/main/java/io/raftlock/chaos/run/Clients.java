@@ -13,6 +13,7 @@ final class Clients {
     private static final int SHORT_TTL_MILLIS = 1_500;
     private static final int TTL_MILLIS = 3_000;
     private static final int LONG_TTL_MILLIS = 8_000;
+    private static final int DEFAULT_TTL_MILLIS = 10_000;
 
     /** In every run, so that different processes compete for the same locks. */
     private static final List<WorkloadKind> ALWAYS =
@@ -33,6 +34,7 @@ final class Clients {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.removeAll(ALWAYS);
         left.remove(WorkloadKind.SWEEP);
+        left.remove(WorkloadKind.STEADY);
         List<String> drawn = new ArrayList<>(ALWAYS.stream().map(WorkloadKind::name).toList());
         Random random = new Random(seed);
         for (int i = 0; i < OTHERS; i++) {
@@ -63,6 +65,7 @@ final class Clients {
         return WorkloadSpec.of(
                 kind,
                 switch (kind) {
+                    case STEADY -> DEFAULT_TTL_MILLIS;
                     case SESSIONS, IDLE, REDIS_KEYS -> SHORT_TTL_MILLIS;
                     case FENCED_MUTEX,
                             FENCED_STORE,
@@ -87,6 +90,6 @@ final class Clients {
 
     /** Returns the longest session TTL of all clients. */
     static long longestTtlMillis() {
-        return LONG_TTL_MILLIS;
+        return DEFAULT_TTL_MILLIS;
     }
 }

@@ -87,7 +87,9 @@ final class Controls {
                             List.of(26)),
                     new Control(
                             "control-operator", "A_FORCED_RELEASE_IGNORES_ITS_TOKEN", List.of(28)),
-                    new Control("control-operator", "A_QUOTA_REFUSES_ITS_LAST_PLACE", List.of(29)));
+                    new Control("control-operator", "A_QUOTA_REFUSES_ITS_LAST_PLACE", List.of(29)),
+                    new Control("half-working", "A_STUCK_LEADER_STAYS", List.of(31)),
+                    new Control("half-working", "HEALTH_IGNORES_STALLS", List.of(32)));
 
     private Controls() {}
 

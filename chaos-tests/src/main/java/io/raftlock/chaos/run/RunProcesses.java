@@ -104,7 +104,7 @@ final class RunProcesses implements AutoCloseable {
                         surroundings);
         watcher =
                 StatusWatcher.start(
-                        hostOfUser(TestBed.WATCH),
+                        hostOfWatcher(schedule),
                         List.copyOf(nodes.keySet()),
                         WATCH_INTERVAL,
                         folder.resolve("watch.err"),
@@ -146,6 +146,13 @@ final class RunProcesses implements AutoCloseable {
             }
         }
         return created;
+    }
+
+    private Host hostOfWatcher(Schedule schedule) {
+        Host host = hostOfUser(TestBed.WATCH);
+        return schedule.clients().contains(WorkloadKind.STEADY.name())
+                ? host.withVariable(StatusWatcher.HEALTH_VARIABLE, "1")
+                : host;
     }
 
     private Host hostOfUser(String name) {

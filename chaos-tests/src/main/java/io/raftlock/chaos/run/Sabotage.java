@@ -24,87 +24,115 @@ public final class Sabotage {
      * Raft.
      */
     private static final Map<String, List<SourceChange>> OWN =
-            Map.of(
-                    "NO_SYNC",
-                    List.of(
-                            new SourceChange(
-                                    "raft/storage/RocksLog",
-                                    List.of(
-                                            "new WriteOptions().setSync(true)",
-                                            "new WriteOptions().setSync(false)"))),
-                    "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
-                    List.of(
-                            new SourceChange(
-                                    "lock/StoredCommands",
-                                    List.of("setPermits(at, name, resize.permits(), false);", ""))),
-                    "ANY_VALUE_MATCHES_A_KEY",
-                    List.of(
-                            new SourceChange(
-                                    "lock/KeyCommands",
-                                    "test.value().equals(valueOf(key))",
-                                    "true")),
-                    "A_KEY_EXPIRES_EARLY",
-                    List.of(
-                            new SourceChange(
-                                    "lock/KeyCommands",
-                                    "claims.clockMillis() + change.millis()",
-                                    "claims.clockMillis() + change.millis() / 2")),
+            Map.ofEntries(
+                    Map.entry(
+                            "NO_SYNC",
+                            List.of(
+                                    new SourceChange(
+                                            "raft/storage/RocksLog",
+                                            List.of(
+                                                    "new WriteOptions().setSync(true)",
+                                                    "new WriteOptions().setSync(false)")))),
+                    Map.entry(
+                            "A_RESIZE_WAITS_UNTIL_THE_SEMAPHORE_IS_FREE",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/StoredCommands",
+                                            List.of(
+                                                    "setPermits(at, name, resize.permits(), false);",
+                                                    "")))),
+                    Map.entry(
+                            "ANY_VALUE_MATCHES_A_KEY",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/KeyCommands",
+                                            "test.value().equals(valueOf(key))",
+                                            "true"))),
+                    Map.entry(
+                            "A_KEY_EXPIRES_EARLY",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/KeyCommands",
+                                            "claims.clockMillis() + change.millis()",
+                                            "claims.clockMillis() + change.millis() / 2"))),
                     // Only writes: a repeated wait would block its lock for the rest of the run.
-                    "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
-                    List.of(
-                            new SourceChange(
-                                    "redis/Upstream",
-                                    "retry(call, NO_LEADER);",
-                                    "if (call.kind == Kind.WRITE) { unanswered.remove(call.number); call.number = 0; } retry(call, NO_LEADER);")),
-                    "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
-                    List.of(
-                            new SourceChange(
-                                    "redis/Upstream",
-                                    "isUnknown ? new UnknownOutcome() : why",
-                                    "why")),
-                    "A_FORCED_RELEASE_IGNORES_ITS_TOKEN",
-                    List.of(
-                            new SourceChange(
-                                    "lock/Recalls",
-                                    "List.of() : meantBy(force, lock)",
-                                    "List.of() : lock.grants(1)")),
-                    "A_QUOTA_REFUSES_ITS_LAST_PLACE",
-                    List.of(
-                            new SourceChange(
-                                    "lock/Quotas",
-                                    "usage.of(resource) + more)",
-                                    "usage.of(resource) + more + 1)")),
-                    "WIPED_NODES_VOTE_AGAIN",
-                    List.of(
-                            new SourceChange(
-                                    "raft/membership/Joining",
-                                    List.of(
-                                            // The cluster takes the empty disk for the old one.
-                                            "State.EMPTY, Enrollment.randomId()",
-                                            "State.EMPTY, new java.util.UUID(1, 1).toString()",
-                                            // The node does not wait for a leader before it votes.
-                                            "? new Configuration()",
-                                            "? new Configuration(now.members().stream().map(Peers::of).toList())"))),
-                    "READS_ARE_OF_LOCAL_STATE",
-                    List.of(
-                            new SourceChange(
-                                    "net/RequestRouter",
-                                    List.of(
-                                            "case ATTACH -> onLeader(",
-                                            "case ATTACH -> anywhere(",
-                                            "case KEEP_ALIVE -> onLeader(",
-                                            "case KEEP_ALIVE -> anywhere(",
-                                            "private void onLeader(",
-                                            "void anywhere(Object from, long callId, Runnable handler) { handler.run(); } private void onLeader(")),
-                            new SourceChange(
-                                    "net/SessionCalls",
-                                    List.of(
-                                            "if (sessions.isOpen(session, line)) {",
-                                            "if (true) {",
-                                            "request.session())) { keepAlives.ask(request.session(), reply(",
-                                            "request.session())) { (reply(",
-                                            "answers.keptAlive(from, frame, request)));",
-                                            "answers.keptAlive(from, frame, request))).alive();"))));
+                    Map.entry(
+                            "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
+                            List.of(
+                                    new SourceChange(
+                                            "redis/Upstream",
+                                            "retry(call, NO_LEADER);",
+                                            "if (call.kind == Kind.WRITE) { unanswered.remove(call.number); call.number = 0; } retry(call, NO_LEADER);"))),
+                    Map.entry(
+                            "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
+                            List.of(
+                                    new SourceChange(
+                                            "redis/Upstream",
+                                            "isUnknown ? new UnknownOutcome() : why",
+                                            "why"))),
+                    Map.entry(
+                            "A_FORCED_RELEASE_IGNORES_ITS_TOKEN",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/Recalls",
+                                            "List.of() : meantBy(force, lock)",
+                                            "List.of() : lock.grants(1)"))),
+                    Map.entry(
+                            "A_QUOTA_REFUSES_ITS_LAST_PLACE",
+                            List.of(
+                                    new SourceChange(
+                                            "lock/Quotas",
+                                            "usage.of(resource) + more)",
+                                            "usage.of(resource) + more + 1)"))),
+                    Map.entry(
+                            "WIPED_NODES_VOTE_AGAIN",
+                            List.of(
+                                    new SourceChange(
+                                            "raft/membership/Joining",
+                                            List.of(
+                                                    // The cluster takes the empty disk for the old
+                                                    // one.
+                                                    "State.EMPTY, Enrollment.randomId()",
+                                                    "State.EMPTY, new java.util.UUID(1, 1).toString()",
+                                                    // The node does not wait for a leader before it
+                                                    // votes.
+                                                    "? new Configuration()",
+                                                    "? new Configuration(now.members().stream().map(Peers::of).toList())")))),
+                    Map.entry(
+                            "READS_ARE_OF_LOCAL_STATE",
+                            List.of(
+                                    new SourceChange(
+                                            "net/RequestRouter",
+                                            List.of(
+                                                    "case ATTACH -> onLeader(",
+                                                    "case ATTACH -> anywhere(",
+                                                    "case KEEP_ALIVE -> onLeader(",
+                                                    "case KEEP_ALIVE -> anywhere(",
+                                                    "private void onLeader(",
+                                                    "void anywhere(Object from, long callId, Runnable handler) { handler.run(); } private void onLeader(")),
+                                    new SourceChange(
+                                            "net/SessionCalls",
+                                            List.of(
+                                                    "if (sessions.isOpen(session, line)) {",
+                                                    "if (true) {",
+                                                    "request.session())) { keepAlives.ask(request.session(), reply(",
+                                                    "request.session())) { (reply(",
+                                                    "answers.keptAlive(from, frame, request)));",
+                                                    "answers.keptAlive(from, frame, request))).alive();")))),
+                    Map.entry(
+                            "A_STUCK_LEADER_STAYS",
+                            List.of(
+                                    new SourceChange(
+                                            "raft/progress/GiveWayRule",
+                                            "better.size() > voters / 2",
+                                            "false"))),
+                    Map.entry(
+                            "HEALTH_IGNORES_STALLS",
+                            List.of(
+                                    new SourceChange(
+                                            "raft/progress/ProgressWatch",
+                                            "return obstacle;",
+                                            "return \"\";"))));
 
     static final String DEFAULT_SOURCES = "../raft-lock-server/src/main/java";
 

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.checker.LivenessCheck;
+import io.raftlock.chaos.checker.ProgressCheck;
 import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.host.Capabilities;
 import io.raftlock.chaos.schedule.Schedule;
@@ -12,10 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The runs of every build: three that must pass, and a negative control that must fail. */
+/** The runs of every build: four that must pass, and a negative control that must fail. */
 public final class Smoke {
     /** Schedules of runs that must pass. */
-    public static final List<String> PASSING = List.of("smoke-a", "smoke-b", "smoke-c");
+    public static final List<String> PASSING =
+            List.of("smoke-a", "smoke-b", "smoke-c", "half-working");
 
     private Smoke() {}
 
@@ -79,7 +81,9 @@ public final class Smoke {
         return switch (verdict) {
             case PASSED -> Optional.empty();
             case FAILED ->
-                    broken.equals(Set.of(LivenessCheck.INVARIANT))
+                    !broken.isEmpty()
+                                    && Set.of(LivenessCheck.INVARIANT, ProgressCheck.INVARIANT)
+                                            .containsAll(broken)
                             ? Optional.of("only liveness is violated")
                             : Optional.empty();
             case INVALID -> Optional.of("it proves nothing");

@@ -64,7 +64,9 @@ public enum FaultKind {
     /** Delay of packets in milliseconds, with half as much jitter. */
     DELAY(FaultCategory.PACKET, 10_000, LEADER, EVERYBODY),
     /** Limit for each of its links in kilobytes per second. */
-    THROTTLE(FaultCategory.PACKET, 10_000, LEADER, EVERYBODY),
+    THROTTLE(FaultCategory.PACKET, 10_000, LEADER, FOLLOWER, EVERYBODY),
+    /** Size in bytes above which its packets to other nodes are lost, as with a wrong MTU. */
+    LOSE_LARGE(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER),
     /** All traffic to and from it, including that of clients, is held back until the end. */
     JAM(FaultCategory.PACKET, 5_000, LEADER, FOLLOWER, CLIENT),
     /** Links are cut one after the other, and restored in another order. */
@@ -87,6 +89,8 @@ public enum FaultKind {
 
     /** Limit for its processor time in percent of one processor. */
     STARVE(FaultCategory.PAUSE, 10_000, LEADER, FOLLOWER),
+    /** Writes of its log output block until the end. */
+    BLOCK_LOG(FaultCategory.PAUSE, 5_000, LEADER, FOLLOWER),
     /** Delay of each sync to disk in milliseconds. */
     SLOW_DISK(FaultCategory.DISK, 10_000, LEADER, FOLLOWER, ALL_NODES),
     /** Writes to disk block until the end. */

@@ -169,9 +169,10 @@ public final class Schedules {
             case RESET, RESET_LINK, CLOSE -> Arbitraries.integers().between(100, 500);
             // A longer one would be a partition.
             case RESET_BURST -> Arbitraries.integers().between(100, 300);
-            // After three seconds a leader transfers its leadership.
+            // After two seconds a leader gives way.
             case STALL_DISK -> Arbitraries.integers().between(1_000, 12_000);
-            case CLIENT_CUT, JAM, SWIZZLE -> Arbitraries.integers().between(3_000, 8_000);
+            case CLIENT_CUT, JAM, SWIZZLE, LOSE_LARGE, BLOCK_LOG ->
+                    Arbitraries.integers().between(3_000, 8_000);
             // The node must have time to start and to be refused.
             case WIPED_DISK, NEW_VOLUME, WRONG_DATA_DIR ->
                     Arbitraries.integers().between(4_000, 8_000);
@@ -219,6 +220,8 @@ public final class Schedules {
             case DUPLICATE -> Arbitraries.integers().between(5, 50);
             case DELAY -> Arbitraries.integers().between(10, 200);
             case THROTTLE -> Arbitraries.integers().between(16, 256);
+            // Above a heartbeat, and below an entry with a few commands.
+            case LOSE_LARGE -> Arbitraries.integers().between(250, 300);
             case WALL_JUMP -> Arbitraries.of(-3_600_000, -5_000, 5_000, 300_000, 86_400_000);
             case WALL_STROBE -> Arbitraries.integers().between(200, 60_000);
             case CLOCK_RATE -> Arbitraries.of(-500, -200, 200, 500, 1_000);
@@ -259,6 +262,7 @@ public final class Schedules {
                     SNAPSHOT_INSTALL,
                     CLIENT_KILL,
                     CLIENT_STOP,
+                    BLOCK_LOG,
                     CLIENT_CUT ->
                     Arbitraries.just(0);
         };

@@ -241,7 +241,7 @@ class ClientProcessIT {
             case LATCH -> EnumSet.of(Action.COUNT_DOWN, Action.AWAIT);
             case FAIR_QUEUE -> EnumSet.of(Action.LOCK, Action.TIMED_LOCK, Action.RELEASE);
             case SESSIONS -> EnumSet.of(Action.TRY_LOCK, Action.TIMED_LOCK, Action.RELEASE);
-            case MANY_KEYS, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
+            case MANY_KEYS, STEADY, SWEEP -> EnumSet.of(Action.TRY_LOCK, Action.RELEASE);
             case HOLDER_READS -> EnumSet.of(Action.TIMED_LOCK, Action.RELEASE);
             case RETRIES -> EnumSet.of(Action.TRY_LOCK, Action.RETRY, Action.RELEASE);
             case REDIS_KEYS, OPERATOR ->

@@ -39,6 +39,7 @@ final class Child {
             case "worst-step" -> Long.toString(worstStep(Long.parseLong(request[1])));
             case "append" -> outcome(request[1], false);
             case "sync" -> outcome(request[1], true);
+            case "dsync" -> outcome(request[1], false, StandardOpenOption.DSYNC);
             default -> Long.toString(timed(request[0], Long.parseLong(request[1])));
         };
     }
@@ -80,12 +81,16 @@ final class Child {
 
     /** Returns "ok" and the milliseconds that it took, or the message of the failure. */
     private static String outcome(String file, boolean sync) {
+        return outcome(file, sync, StandardOpenOption.WRITE);
+    }
+
+    private static String outcome(String file, boolean sync, StandardOpenOption mode) {
         long from = System.nanoTime();
         try (FileChannel channel =
                 FileChannel.open(
                         Path.of(file),
                         StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
+                        mode,
                         StandardOpenOption.APPEND)) {
             channel.write(ByteBuffer.wrap("line\n".getBytes(StandardCharsets.UTF_8)));
             if (sync) {

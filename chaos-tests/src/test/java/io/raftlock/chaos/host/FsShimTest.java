@@ -65,6 +65,22 @@ class FsShimTest {
         assertThat(shim.counts().syncsFailed()).isBetween(55L, 125L);
     }
 
+    @Test
+    void aWriteThatSyncsByItselfIsDelayedToo() throws Exception {
+        Machine.needs(Capability.SHIMS);
+        FsShim shim =
+                new FsShim(
+                        NativeTools.compile(folder.resolve("tools")),
+                        folder.resolve("control"),
+                        folder);
+        shim.syncDelay(Duration.ofMillis(200));
+        try (ChildJvm child = ChildJvm.withShims(shim)) {
+            assertThat(millis(child.ask("dsync " + folder.resolve("vote"))))
+                    .isGreaterThanOrEqualTo(200);
+        }
+        assertThat(shim.counts().syncsDelayed()).isEqualTo(1);
+    }
+
     private static long millis(String answer) {
         assertThat(answer).startsWith("ok ");
         return Long.parseLong(answer.substring(3));
