@@ -123,7 +123,8 @@ class StatusReportTest {
                             "problem" : "connection refused"
                           } ],
                           "members" : [ ],
-                          "differences" : [ ]
+                          "differences" : [ ],
+                          "canGrant" : true
                         }
                         """);
     }

@@ -82,7 +82,7 @@ public enum Mutation {
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
     A_RESTORED_CLUSTER_SERVES_AT_ONCE(
-            "backup/FirstState", "                graceMillis(copy),", "                0,"),
+            "backup/FirstState", "members, graceMillis(copy));", "members, 0);"),
     TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY(
             "backup/FirstState",
             "return Math.max(Math.max(issued, sinceCopy), above.orElse(0));",
