@@ -2,12 +2,12 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 
 /** A program that exits in {@code onRevoked} and closes its candidate in a shutdown hook. */
 class ExitingLeaderTest {

@@ -2,6 +2,7 @@ package io.raftlock.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +20,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 
 /**
  * The published artifacts keep the {@link Signatures} of all releases, which are listed in {@code

@@ -342,8 +342,9 @@ public sealed interface Response {
      * @param obstacle why it cannot, apart from a grace period; or empty
      * @param graceLeftMillis what is left of the grace period after a restore, or 0
      * @param behind ids of the voters that are reachable, but stalled or far behind
+     * @param appliedIndex of this node, now. That in its status is as old as its digest
      */
-    record Progress(String obstacle, long graceLeftMillis, List<String> behind)
+    record Progress(String obstacle, long graceLeftMillis, List<String> behind, long appliedIndex)
             implements Response {
         public Progress {
             behind = List.copyOf(behind);

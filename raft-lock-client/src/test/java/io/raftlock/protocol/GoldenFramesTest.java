@@ -333,7 +333,7 @@ class GoldenFramesTest {
         request("request.describe_node", new Request.DescribeNode());
         response("response.node_info", new Response.NodeInfo("1.2.3", 0x0102030405L));
         request("request.describe_progress", new Request.DescribeProgress());
-        response("response.progress", new Response.Progress("why", 0x0102L, List.of("n2")));
+        response("response.progress", new Response.Progress("why", 0x0102L, List.of("n2"), 7));
         request("request.describe_cluster", new Request.DescribeCluster());
         Response.Member voter =
                 new Response.Member(new MemberAddresses("n", "r:1", "c:2"), MemberState.VOTER);

@@ -81,6 +81,11 @@ sealed interface Answer {
                                             : new ClusterHealth(all));
         }
 
+        /** Returns its latest applied index. With a large state, the status is seconds old. */
+        long appliedIndex() {
+            return progress.map(Response.Progress::appliedIndex).orElse(status.appliedIndex());
+        }
+
         /** Returns when the node started, to the second. */
         Optional<Instant> started() {
             return info.map(node -> Instant.ofEpochMilli(node.startedEpochMillis()))

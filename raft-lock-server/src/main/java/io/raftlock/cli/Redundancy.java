@@ -74,7 +74,7 @@ record Redundancy(StatusReport before, StatusReport now) {
                 .isPresent()) {
             return Optional.of("is stalled or far behind");
         }
-        long applied = ((Answer.Up) node).status().appliedIndex();
+        long applied = ((Answer.Up) node).appliedIndex();
         return applied >= leaderApplied()
                 ? Optional.empty()
                 : Optional.of("has applied %d of %d entries".formatted(applied, leaderApplied()));
@@ -85,7 +85,7 @@ record Redundancy(StatusReport before, StatusReport now) {
         return before.answers().stream()
                 .filter(this::isMember)
                 .filter(Answer.Up.class::isInstance)
-                .mapToLong(node -> ((Answer.Up) node).status().appliedIndex())
+                .mapToLong(node -> ((Answer.Up) node).appliedIndex())
                 .max()
                 .orElse(0);
     }

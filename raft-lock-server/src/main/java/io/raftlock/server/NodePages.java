@@ -7,6 +7,7 @@ import io.raftlock.server.logging.LogQueue;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.metrics.ServerMetrics;
 import io.raftlock.server.raft.storage.DiskSpace;
+import io.raftlock.server.wire.FileDescriptors;
 
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -60,6 +61,9 @@ final class NodePages implements AdminPages {
         StringBuilder line = new StringBuilder(text);
         if (LogQueue.SHARED.isDropping()) {
             line.append("; degraded: the log output is blocked, so lines are dropped");
+        }
+        if (FileDescriptors.OF_PROCESS.isRefusing()) {
+            line.append("; degraded: file descriptors are low, so new connections are refused");
         }
         if (space.isLow()) {
             line.append("; degraded: disk space is low, %s free".formatted(space.free()));

@@ -7,6 +7,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +17,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 
 class MainTest {
     @TempDir private Path folder;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.Member;
 import io.raftlock.protocol.Response.Members;
 import io.raftlock.protocol.Response.Membership;
@@ -30,6 +31,22 @@ class RedundancyTest {
         StatusReport before = report(up(1, 50), up(2, 20), up(3, 50));
         StatusReport now = report(up(1, 60), up(2, 49), up(3, 60));
         assertThat(obstacle(before, now, 2)).hasValue("n2 has applied 49 of 50 entries");
+    }
+
+    @Test
+    void theCurrentIndexCountsAndNotThatOfTheDigest() {
+        Answer.Up old = (Answer.Up) up(2, 20);
+        Answer current =
+                new Answer.Up(
+                        old.endpoint(),
+                        old.status(),
+                        old.members(),
+                        old.membership(),
+                        old.view(),
+                        old.info(),
+                        Optional.of(new Response.Progress("", 0, List.of(), 50)));
+        StatusReport report = report(up(1, 50), current, up(3, 50));
+        assertThat(obstacle(report, report, 2)).isEmpty();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.raftlock.server.Patience;
 import io.raftlock.server.config.HostPort;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 
 class RollingRestartTest {
     private volatile int protocol = 4;

@@ -10,6 +10,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 
 class StatusCommandTest {
     @TempDir private Path folder;

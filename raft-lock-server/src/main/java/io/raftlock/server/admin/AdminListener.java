@@ -31,7 +31,7 @@ public final class AdminListener implements AutoCloseable {
     /** Trusts nobody: this port asks for no credentials. */
     private final ConnectionLimit limit =
             new ConnectionLimit(
-                    MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.FOR_MONITORING::admit);
+                    MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.Use.MONITORING::admit);
 
     /**
      * Binds the port and serves it.

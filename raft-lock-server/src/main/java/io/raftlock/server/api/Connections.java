@@ -24,7 +24,7 @@ final class Connections {
 
     /** Counts a new connection, or returns false if there is no room for it. */
     boolean admit(Channel channel) {
-        if (open.size() >= most || !FileDescriptors.FOR_CLIENTS.admit(channel)) {
+        if (open.size() >= most || !FileDescriptors.Use.GATEWAY.admit(channel)) {
             if (idle.isEmpty()) {
                 return false;
             }

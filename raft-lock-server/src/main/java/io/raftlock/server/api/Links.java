@@ -54,7 +54,7 @@ final class Links {
             return known;
         }
         if (links.size() >= most
-                || (!leadership.leading() && !FileDescriptors.FOR_CLIENTS.tryTake())) {
+                || (!leadership.leading() && !FileDescriptors.Use.CLIENT.tryTake())) {
             links.values().stream()
                     .filter(Link::isIdle)
                     .findFirst()

@@ -17,7 +17,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
 
     /** Describes a cluster of an older version, which does not report its progress. */
     public ClusterHealth(List<MemberView> members) {
-        this(members, new Response.Progress("", 0, List.of()));
+        this(members, new Response.Progress("", 0, List.of(), 0));
     }
 
     /** Returns why the cluster cannot grant a lock now, if that is so. */

@@ -67,7 +67,7 @@ public final class ClientListener implements AutoCloseable {
         this.tls = tls;
         limit =
                 new ConnectionLimit(
-                        maxConnections, ClientHandler.CLOSED, FileDescriptors.FOR_CLIENTS::admit);
+                        maxConnections, ClientHandler.CLOSED, FileDescriptors.Use.CLIENT::admit);
         loops = Sockets.loops(IO_THREADS, "client-io");
     }
 

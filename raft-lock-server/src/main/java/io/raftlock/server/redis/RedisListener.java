@@ -58,7 +58,7 @@ public final class RedisListener implements AutoCloseable {
                 new ConnectionLimit(
                         Math.min(MAX_CONNECTIONS, connections),
                         RedisConnection.CLOSED,
-                        FileDescriptors.FOR_CLIENTS::admit);
+                        FileDescriptors.Use.GATEWAY::admit);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
         long ttlMillis =

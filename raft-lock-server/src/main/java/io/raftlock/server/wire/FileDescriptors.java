@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,15 +24,43 @@ public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
     private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d+)");
 
-    /** For the client port, the gateways, and the links that HTTP sessions have to the leader. */
-    public static final FileDescriptors FOR_CLIENTS =
-            new FileDescriptors(256, FileDescriptors::countFree);
+    /** What a connection is for, which decides how much it must leave to others. */
+    public enum Use {
+        /** Health checks work while clients are turned away. */
+        MONITORING,
+        CLIENT,
+        /**
+         * HTTP and Redis clients can use another node, while Java clients need room on the leader.
+         */
+        GATEWAY;
 
-    /**
-     * Reaches further into the reserve, so that health checks work while clients are turned away.
-     */
-    public static final FileDescriptors FOR_MONITORING =
-            new FileDescriptors(128, FileDescriptors::countFree);
+        long reserve(long limit) {
+            return switch (this) {
+                case MONITORING -> RESERVE / 2;
+                case CLIENT -> RESERVE;
+                case GATEWAY -> RESERVE + limit / 4;
+            };
+        }
+
+        /**
+         * Whether an accepted channel may stay open. One within this process needs no descriptor.
+         */
+        public boolean admit(Channel channel) {
+            return !(channel instanceof SharedSocket) || tryTake();
+        }
+
+        /** Counts a new socket, or returns false if it would cut into the reserve. */
+        public boolean tryTake() {
+            return OF_PROCESS.tryTake(this, System.nanoTime());
+        }
+    }
+
+    record Count(long limit, long open) {
+        static final Count UNLIMITED = new Count(Integer.MAX_VALUE, 0);
+        static final Count NONE_LEFT = new Count(0, 0);
+    }
+
+    private static final long RESERVE = 256;
 
     /** Counting takes milliseconds, so one count admits up to this many connections. */
     private static final long MAX_CREDIT = 1_024;
@@ -40,60 +68,61 @@ public final class FileDescriptors {
     private static final long RECOUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final int reserve;
-    private final LongSupplier free;
-    private long credit;
-    private long recountNanos = System.nanoTime();
-    private long warningNanos = recountNanos;
-    private boolean isExhausted;
+    public static final FileDescriptors OF_PROCESS = new FileDescriptors(FileDescriptors::count);
 
-    FileDescriptors(int reserve, LongSupplier free) {
-        this.reserve = reserve;
-        this.free = free;
+    private final Supplier<Count> counter;
+    private Count last = Count.NONE_LEFT;
+    private long countedNanos = System.nanoTime() - RECOUNT_NANOS;
+    private long takenSinceCount;
+    private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
+
+    FileDescriptors(Supplier<Count> counter) {
+        this.counter = counter;
     }
 
-    /** Whether an accepted channel may stay open. One within this process needs no descriptor. */
-    public boolean admit(Channel channel) {
-        return !(channel instanceof SharedSocket) || tryTake();
+    /** Whether connections were refused within the last minute. */
+    public boolean isRefusing() {
+        return System.nanoTime() - warnedNanos < WARNING_NANOS;
     }
 
-    /** Counts a new socket, or returns false if it would cut into the reserve. */
-    public boolean tryTake() {
-        return tryTake(System.nanoTime());
-    }
-
-    synchronized boolean tryTake(long nowNanos) {
-        if (credit == 0 && (!isExhausted || nowNanos - recountNanos >= 0)) {
-            // Only half, as others open files too.
-            credit = Math.max(0, Math.min(MAX_CREDIT, (free.getAsLong() - reserve + 1) / 2));
-            isExhausted = credit == 0;
-            recountNanos = nowNanos + RECOUNT_NANOS;
+    synchronized boolean tryTake(Use use, long nowNanos) {
+        if (!hasCredit(use) && (takenSinceCount > 0 || nowNanos - countedNanos >= RECOUNT_NANOS)) {
+            last = counter.get();
+            countedNanos = nowNanos;
+            takenSinceCount = 0;
         }
-        if (credit > 0) {
-            credit--;
+        if (hasCredit(use)) {
+            takenSinceCount++;
             return true;
         }
-        if (nowNanos - warningNanos >= 0) {
-            warningNanos = nowNanos + WARNING_NANOS;
+        if (nowNanos - warnedNanos >= WARNING_NANOS) {
+            warnedNanos = nowNanos;
             LOG.warn(
-                    "refuses new connections to keep {} file descriptors for storage and peers: raise the limit on open files (ulimit -n, LimitNOFILE), or close clients",
-                    reserve);
+                    "refuses new connections to keep file descriptors for storage and peers: raise the limit on open files (ulimit -n, LimitNOFILE), or close clients");
         }
         return false;
     }
 
+    /** Allows only half of what was spare at the last count, as others open files too. */
+    private boolean hasCredit(Use use) {
+        long spare = last.limit - last.open - use.reserve(last.limit);
+        return takenSinceCount < MAX_CREDIT && 2 * takenSinceCount < spare;
+    }
+
     /** Without Linux's /proc, there is no known limit. */
-    private static long countFree() {
+    private static Count count() {
         Path limits = Path.of("/proc/self/limits");
         Path descriptors = Path.of("/proc/self/fd");
         if (!Files.isReadable(limits) || !Files.isReadable(descriptors)) {
-            return Integer.MAX_VALUE;
+            return Count.UNLIMITED;
         }
         try (Stream<Path> open = Files.list(descriptors)) {
             Matcher limit = LIMIT.matcher(Files.readString(limits));
-            return limit.find() ? Long.parseLong(limit.group(1)) - open.count() : Integer.MAX_VALUE;
+            return limit.find()
+                    ? new Count(Long.parseLong(limit.group(1)), open.count())
+                    : Count.UNLIMITED;
         } catch (IOException | UncheckedIOException noneLeft) {
-            return 0;
+            return Count.NONE_LEFT;
         }
     }
 }

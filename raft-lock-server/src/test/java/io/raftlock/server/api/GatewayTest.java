@@ -18,6 +18,7 @@ import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.wire.HttpNumbers;
 import io.raftlock.server.wire.Sockets;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 
 /** How a follower forwards requests to the leader. */
 class GatewayTest {

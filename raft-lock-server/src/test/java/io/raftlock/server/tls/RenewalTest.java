@@ -14,6 +14,7 @@ import io.raftlock.tls.Reloaded;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.Tag;
 
 /** Which renewed certificates a node takes into use, and what it says of the others. */
 class RenewalTest {

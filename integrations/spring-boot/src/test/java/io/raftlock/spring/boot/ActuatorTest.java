@@ -7,6 +7,7 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -20,7 +21,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import org.junit.jupiter.api.Tag;
 
 /** What the Actuator says of a program with a web server. */
 class ActuatorTest {

@@ -8,6 +8,7 @@ import io.raftlock.client.guard.TableGuard;
 import io.raftlock.harness.host.Await;
 import io.raftlock.test.TestCluster;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -19,7 +20,6 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 
 /**
  * The recipe of docs/spring-integration.md, with a holder that is paused until its session is gone.

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.protocol.Response;
+import io.raftlock.server.log.Leadership;
 import io.raftlock.server.raft.Failures;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.engine.EnginePositions;
@@ -98,16 +99,25 @@ final class GroupProgress implements AutoCloseable {
         return term.getAsLong();
     }
 
+    /** Returns who leads. A blocked engine cannot tell, but its node can still pass clients on. */
+    Leadership leadership() {
+        Leadership own = leadership.now();
+        ProgressWatch started = watch;
+        String reported = started == null || own.leading() ? "" : started.reportedLeader();
+        return reported.isEmpty() ? own : new Leadership(own.role(), own.term(), false, reported);
+    }
+
     Response.Progress now() {
         ProgressWatch started = watch;
-        boolean hasLeader = leadership.now().isServing(settings.nodeId());
+        boolean hasLeader = leadership().isServing(settings.nodeId());
         String obstacle = started == null ? "" : started.obstacle();
         return new Response.Progress(
                 obstacle.isEmpty() && !hasLeader
                         ? settings.nodeId() + " knows of no leader"
                         : obstacle,
                 state.graceLeftMillis(),
-                started == null ? List.of() : started.behind());
+                started == null ? List.of() : started.behind(),
+                state.appliedIndex());
     }
 
     @Override
@@ -130,8 +140,9 @@ final class GroupProgress implements AutoCloseable {
         /** The engine skips every snapshot, timed or requested, that is within its margin. */
         void holdSnapshots() {
             long snapshot = log.snapshot();
+            replication.setSnapshot(snapshot);
             boolean isHeld =
-                    hold.holds(replication.isCatchingUpTo(snapshot), snapshot, System.nanoTime())
+                    hold.holds(replication.isFollowerCatchingUp(), snapshot, System.nanoTime())
                             && !disk.get().isLow();
             node.getOptions()
                     .setSnapshotLogIndexMargin(
@@ -147,6 +158,11 @@ final class GroupProgress implements AutoCloseable {
                     log.synced(),
                     log.committed(),
                     log.applied());
+        }
+
+        @Override
+        public String leaderId() {
+            return leadership.hint().now().leaderId();
         }
 
         @Override

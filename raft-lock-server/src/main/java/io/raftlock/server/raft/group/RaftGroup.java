@@ -387,7 +387,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     @Override
     public Leadership leadership() {
-        return leadership.now();
+        return progress.leadership();
     }
 
     /**

@@ -27,6 +27,7 @@ final class ReplicatedState {
     private volatile Membership membership = machine.membership();
     private volatile long graceLeftMillis;
     private volatile long footprintBytes;
+    private volatile long appliedIndex;
 
     /**
      * @param membershipChanged called on the apply thread with each new membership; must not block
@@ -61,6 +62,7 @@ final class ReplicatedState {
     }
 
     private void publish() {
+        appliedIndex = machine.appliedIndex();
         graceLeftMillis = machine.graceLeftMillis();
         footprintBytes = machine.footprintBytes();
         if (machine.membership().version() != membership.version()) {
@@ -94,5 +96,9 @@ final class ReplicatedState {
 
     long footprintBytes() {
         return footprintBytes;
+    }
+
+    long appliedIndex() {
+        return appliedIndex;
     }
 }

@@ -6,10 +6,16 @@ import java.util.List;
 
 /** Derives the age of a node's pending work from samples. An idle node has none. */
 final class PendingWork {
+    /** A request waits for the entry before it and for its own, and clients retry after 3 s. */
+    private static final long SLOW_COMMIT_MILLIS = 1_400;
+
     private final Timeline unsynced = new Timeline();
     private final Timeline uncommitted = new Timeline();
     private final Standstill unapplied = new Standstill();
     private final Standstill unappended = new Standstill();
+    private final RecentPeak recentCommits = new RecentPeak();
+    private final Standstill slowCommits = new Standstill();
+    private long slowForMillis;
 
     /** Measures a stage whose queue may rightly be long, as in a replay, as long as it moves. */
     private static final class Standstill {
@@ -33,6 +39,10 @@ final class PendingWork {
     Delay delay(Sample now, long blockedMillis, long nowMillis) {
         long committed = now.isLeader() ? now.committed() : now.appended();
         boolean awaitsAppend = now.hasProposals() && now.applied() >= now.appended();
+        long commitMillis = uncommitted.backlogAge(committed, now.appended(), nowMillis);
+        slowForMillis =
+                slowCommits.age(
+                        recentCommits.with(commitMillis) >= SLOW_COMMIT_MILLIS, 0, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
@@ -46,9 +56,7 @@ final class PendingWork {
                         new Delay(
                                 Stage.APPEND,
                                 unappended.age(awaitsAppend, now.appended(), nowMillis)),
-                        new Delay(
-                                Stage.COMMIT,
-                                uncommitted.backlogAge(committed, now.appended(), nowMillis)));
+                        new Delay(Stage.COMMIT, commitMillis));
         long longest = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
         Delay cause =
                 delays.stream()
@@ -56,5 +64,10 @@ final class PendingWork {
                         .findFirst()
                         .orElseThrow();
         return new Delay(cause.stage(), longest);
+    }
+
+    /** Returns for how long commits have been so slow that requests time out before them. */
+    long slowForMillis() {
+        return slowForMillis;
     }
 }

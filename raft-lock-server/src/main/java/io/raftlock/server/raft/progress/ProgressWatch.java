@@ -8,11 +8,8 @@ import io.raftlock.server.raft.transport.PeerReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +34,6 @@ public final class ProgressWatch {
      */
     private static final long MAX_STEP_MILLIS = 500;
 
-    /** A report has the peak of this many samples, as a slow disk has no delay after each sync. */
-    private static final int PEAK_SAMPLES = 8;
-
     private static final long TRANSFER_MILLIS = 400;
     private static final long WITHDRAWAL_MILLIS = 3_000;
 
@@ -50,7 +44,7 @@ public final class ProgressWatch {
     private final PendingWork work = new PendingWork();
     private final GiveWayRule rule = new GiveWayRule();
     private final Timeline cluster = new Timeline();
-    private final Deque<Long> recentDelays = new ArrayDeque<>();
+    private final RecentPeak recentDelays = new RecentPeak();
 
     private long checkedNanos;
 
@@ -62,6 +56,7 @@ public final class ProgressWatch {
     private boolean isStalled;
 
     private volatile String obstacle = "";
+    private volatile String reportedLeader = "";
     private volatile List<String> behind = List.of();
 
     public ProgressWatch(String nodeId, WatchedNode node, PeerPings pings, long nowNanos) {
@@ -80,6 +75,11 @@ public final class ProgressWatch {
     /** Returns the ids of the voters that answer, but are stalled or far behind. */
     public List<String> behind() {
         return behind;
+    }
+
+    /** Returns the leader that the others name, while this node is too slow to know; else empty. */
+    public String reportedLeader() {
+        return reportedLeader;
     }
 
     /** Takes a sample, and acts on it. */
@@ -103,10 +103,12 @@ public final class ProgressWatch {
 
         PeerReport own = report(sample, delay);
         pings.publish(own);
-        pings.setUrgent(sample.isLeader() && delay.millis() >= 2 * INTERVAL_MILLIS);
+        pings.setUrgent(delay.millis() >= 2 * INTERVAL_MILLIS);
         List<Voter> all = new ArrayList<>(others);
         all.add(new Voter(nodeId, 0, Optional.of(own)));
         assess(all);
+        boolean isSlow = delay.millis() >= GiveWayRule.PATIENCE_MILLIS || behind.contains(nodeId);
+        reportedLeader = isSlow ? leaderNamedBy(others) : "";
     }
 
     private List<Voter> reachable(Map<String, Endpoint> voters, long nowNanos) {
@@ -153,20 +155,33 @@ public final class ProgressWatch {
     }
 
     private PeerReport report(Sample sample, Delay delay) {
-        recentDelays.addLast(delay.millis());
-        if (recentDelays.size() > PEAK_SAMPLES) {
-            recentDelays.removeFirst();
+        Optional<String> stall = Optional.empty();
+        if (delay.millis() >= STALLED_MILLIS) {
+            stall = Optional.of("is stalled: " + delay.describe());
+        } else if (work.slowForMillis() >= STALLED_MILLIS) {
+            stall =
+                    Optional.of(
+                            "is too slow for its clients: its disks or links need seconds for each entry");
         }
         String why =
-                delay.millis() >= STALLED_MILLIS
-                        ? "the leader %s is stalled: %s".formatted(nodeId, delay.describe())
-                        : node.refusal();
+                stall.map(text -> "the leader " + nodeId + " " + text).orElseGet(node::refusal);
         return new PeerReport(
                 sample.isLeader(),
                 sample.position(),
-                Collections.max(recentDelays),
+                recentDelays.with(delay.millis()),
                 rule.handovers(),
+                stall.isPresent(),
+                node.leaderId(),
                 sample.isLeader() ? why : "");
+    }
+
+    private String leaderNamedBy(List<Voter> others) {
+        return others.stream()
+                .max(Comparator.comparingLong(Voter::position))
+                .flatMap(Voter::report)
+                .map(PeerReport::leaderId)
+                .filter(id -> !id.equals(nodeId))
+                .orElse("");
     }
 
     private void assess(List<Voter> all) {
@@ -184,7 +199,8 @@ public final class ProgressWatch {
 
     private boolean isBehind(Voter voter) {
         long lagMillis = cluster.ageAfter(voter.position(), nowMillis - voter.silentMillis());
-        return voter.report().isPresent()
-                && Math.max(lagMillis, voter.delayMillis()) >= STALLED_MILLIS;
+        return voter.report()
+                .filter(report -> report.isStalled() || lagMillis >= STALLED_MILLIS)
+                .isPresent();
     }
 }

@@ -10,6 +10,9 @@ import java.util.concurrent.Executor;
 public interface WatchedNode {
     Sample sample();
 
+    /** Returns the leader that the engine has last announced, or empty. */
+    String leaderId();
+
     /** Returns the Raft addresses of all voters, by id. */
     Map<String, Endpoint> voters();
 

@@ -64,6 +64,7 @@ final class NettyRpcClient implements RpcClient {
     private final TransportSettings settings;
     private final EventLoopGroup loops = Sockets.loops(LOOPS, "raft-out");
     private final EventLoopGroup heartbeatLoops = Sockets.loops(LOOPS, "raft-heartbeat");
+    private final EventLoopGroup pingLoop = Sockets.loops(1, "raft-ping");
     private final Bootstrap options;
     private final ConcurrentMap<Endpoint, PeerLinks> peers = new ConcurrentHashMap<>();
     private final List<ReplicatorGroup> listeners = new CopyOnWriteArrayList<>();
@@ -90,7 +91,7 @@ final class NettyRpcClient implements RpcClient {
                         peer -> {
                             links(peer).startConnecting();
                             introduceAgain(peer);
-                            settings.pings().ping(peer, links(peer).heartbeats());
+                            settings.pings().ping(peer, links(peer).pings());
                         });
     }
 
@@ -103,8 +104,10 @@ final class NettyRpcClient implements RpcClient {
         if (!settings.formats().isKnown(peer) || !links.calls().isAccepted()) {
             introduce(peer, links.calls());
         }
-        if (!links.heartbeats().isAccepted()) {
-            introduce(peer, links.heartbeats());
+        for (PeerLink link : List.of(links.heartbeats(), links.pings())) {
+            if (!link.isAccepted()) {
+                introduce(peer, link);
+            }
         }
     }
 
@@ -141,6 +144,7 @@ final class NettyRpcClient implements RpcClient {
         peers.values().forEach(PeerLinks::close);
         Future<?> unused = Sockets.stop(loops);
         unused = Sockets.stop(heartbeatLoops);
+        unused = Sockets.stop(pingLoop);
     }
 
     @Override
@@ -274,7 +278,8 @@ final class NettyRpcClient implements RpcClient {
                 peer ->
                         new PeerLinks(
                                 newLink(peer, loops, () -> announce(peer)),
-                                newLink(peer, heartbeatLoops, () -> {})));
+                                newLink(peer, heartbeatLoops, () -> {}),
+                                newLink(peer, pingLoop, () -> {})));
     }
 
     private PeerLink newLink(Endpoint peer, EventLoopGroup from, Runnable onConnected) {

@@ -52,7 +52,7 @@ public final class NettyRpcServer implements RpcServer {
     static final int MAX_CONNECTIONS = 64;
 
     /** Assigned round-robin, so that the few connections of a cluster share none. */
-    private static final int LOOPS = 8;
+    private static final int LOOPS = 12;
 
     private static final WriteBufferWaterMark UNREAD_ANSWERS =
             new WriteBufferWaterMark(512 << 10, 1 << 20);

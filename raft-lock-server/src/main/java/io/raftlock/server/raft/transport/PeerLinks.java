@@ -7,18 +7,20 @@ import com.google.protobuf.Message;
 import io.raftlock.server.raft.engine.Heartbeats;
 
 /**
- * The two links to one peer, each with an event loop of its own. The thread that learns that a
- * majority has an entry applies it, and often that is the event loop that reads the peer's answers.
- * Applying may take longer than a leader can do without answers from its followers. So heartbeats
- * have a link on which nothing is ever applied.
+ * The links to one peer, each on another event loop. The thread that learns that a majority has an
+ * entry applies it, and often that is the event loop that reads the peer's answers. Applying may
+ * take longer than a leader can do without answers from its followers. So heartbeats have a link on
+ * which nothing is ever applied.
  *
- * @param calls for all requests except heartbeats
+ * @param calls for all other requests
+ * @param pings never runs the engine's code, so it works while the engine is blocked
  */
-record PeerLinks(PeerLink calls, PeerLink heartbeats) {
-    /** Connects both, so that neither an election nor the first heartbeat waits for a connect. */
+record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {
+    /** Connects all, so that neither an election nor the first heartbeat waits for a connect. */
     void startConnecting() {
         calls.startConnecting();
         heartbeats.startConnecting();
+        pings.startConnecting();
     }
 
     void call(Message request, InvokeCallback callback, long timeoutMillis)
@@ -33,5 +35,6 @@ record PeerLinks(PeerLink calls, PeerLink heartbeats) {
     void close() {
         calls.close();
         heartbeats.close();
+        pings.close();
     }
 }

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Which peers answer this node, whether it leads or not. It pings each about once a second, on the
- * connection that it keeps anyway. The answer has the client address in the peer's own
- * configuration, and its {@link PeerReport}. For use by any thread; nothing here blocks.
+ * Which peers answer this node, whether it leads or not. It pings each about once a second. The
+ * answer has the client address in the peer's own configuration, and its {@link PeerReport}. For
+ * use by any thread; nothing here blocks.
  */
 public final class PeerPings {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPings.class);

@@ -13,12 +13,21 @@ import java.util.Optional;
  * @param position the last entry that it has both synced and applied
  * @param delayMillis the longest time for which its work has recently been pending
  * @param handovers how many leaders in a row have given way without the cluster recovering
+ * @param isStalled whether its work stands still, or is too slow to be of use
+ * @param leaderId the leader that its engine knows, or empty
  * @param obstacle why it cannot grant locks although it leads, or empty
  */
 public record PeerReport(
-        boolean isLeader, long position, long delayMillis, int handovers, String obstacle) {
+        boolean isLeader,
+        long position,
+        long delayMillis,
+        int handovers,
+        boolean isStalled,
+        String leaderId,
+        String obstacle) {
     private static final int FIELD = 15;
-    private static final int NUMBERS = 4;
+    private static final int NUMBERS = 5;
+    private static final int TEXTS = 2;
 
     UnknownFieldSet encode() {
         UnknownFieldSet.Field field =
@@ -27,6 +36,8 @@ public record PeerReport(
                         .addVarint(position)
                         .addVarint(delayMillis)
                         .addVarint(handovers)
+                        .addVarint(isStalled ? 1 : 0)
+                        .addLengthDelimited(ByteString.copyFromUtf8(leaderId))
                         .addLengthDelimited(ByteString.copyFromUtf8(obstacle))
                         .build();
         return UnknownFieldSet.newBuilder().addField(FIELD, field).build();
@@ -35,7 +46,7 @@ public record PeerReport(
     static Optional<PeerReport> decode(UnknownFieldSet fields) {
         List<Long> numbers = fields.getField(FIELD).getVarintList();
         List<ByteString> texts = fields.getField(FIELD).getLengthDelimitedList();
-        if (numbers.size() < NUMBERS || texts.isEmpty()) {
+        if (numbers.size() < NUMBERS || texts.size() < TEXTS) {
             return Optional.empty();
         }
         return Optional.of(
@@ -44,6 +55,8 @@ public record PeerReport(
                         numbers.get(1),
                         numbers.get(2),
                         numbers.get(3).intValue(),
-                        texts.get(0).toStringUtf8()));
+                        numbers.get(4) != 0,
+                        texts.get(0).toStringUtf8(),
+                        texts.get(1).toStringUtf8()));
     }
 }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
@@ -36,8 +37,9 @@ public final class Replication {
      *
      * @param peerId differs for a replacement at the same address
      * @param term of the leader. In a later term, the entry may rightly be truncated
+     * @param isOld whether the snapshot already covered the entry
      */
-    private record Match(String peerId, long term, long index, long nanos) {
+    private record Match(String peerId, long term, long index, boolean isOld, long nanos) {
         boolean isFor(AppendEntriesRequest request) {
             return term == request.getTerm() && peerId.equals(request.getPeerId());
         }
@@ -46,6 +48,12 @@ public final class Replication {
     private final Map<Endpoint, Match> matches = new ConcurrentHashMap<>();
     private final AtomicInteger snapshotTransfers = new AtomicInteger();
     private volatile boolean isWithdrawn;
+    private volatile long snapshotIndex;
+
+    /**
+     * A snapshot that a follower could not install. It may be damaged, so it is not worth keeping.
+     */
+    private volatile long rejectedIndex;
 
     /**
      * Sets whether this node is withdrawn. It then sends nothing that would keep the others from
@@ -62,12 +70,17 @@ public final class Replication {
                         || (request instanceof RequestVoteRequest vote && vote.getPreVote()));
     }
 
-    /** Whether a follower is receiving a snapshot, or the entries before that index. */
-    public boolean isCatchingUpTo(long index) {
+    /** Sets the last index of this node's snapshot. */
+    public void setSnapshot(long index) {
+        snapshotIndex = index;
+    }
+
+    /** Whether a follower is receiving a snapshot, or entries that the next one would truncate. */
+    public boolean isFollowerCatchingUp() {
         long now = System.nanoTime();
-        return snapshotTransfers.get() > 0
+        return (snapshotTransfers.get() > 0 && rejectedIndex != snapshotIndex)
                 || matches.values().stream()
-                        .anyMatch(match -> match.index < index && now - match.nanos < IDLE_NANOS);
+                        .anyMatch(match -> match.isOld && now - match.nanos < IDLE_NANOS);
     }
 
     /**
@@ -103,8 +116,13 @@ public final class Replication {
     }
 
     void ended(Endpoint peer, Message request, @Nullable Object response) {
-        if (request instanceof InstallSnapshotRequest) {
+        if (request instanceof InstallSnapshotRequest install) {
             snapshotTransfers.decrementAndGet();
+            if (response != null
+                    && !(response instanceof InstallSnapshotResponse result
+                            && result.getSuccess())) {
+                rejectedIndex = install.getMeta().getLastIncludedIndex();
+            }
         } else if (request instanceof AppendEntriesRequest append
                 && response instanceof AppendEntriesResponse result
                 && result.getSuccess()
@@ -112,7 +130,12 @@ public final class Replication {
             long index = append.getPrevLogIndex() + append.getEntriesCount();
             matches.put(
                     peer,
-                    new Match(append.getPeerId(), append.getTerm(), index, System.nanoTime()));
+                    new Match(
+                            append.getPeerId(),
+                            append.getTerm(),
+                            index,
+                            index < snapshotIndex,
+                            System.nanoTime()));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.server.Patience;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.NodeStartException;
@@ -77,6 +78,9 @@ class HalfWorkingFaultsTest {
                         "failure tolerance is 0 instead of 1 ("
                                 + first
                                 + " is stalled or far behind)");
+        await(
+                () -> group.nodes.get(first).leadership().leaderId().equals(group.leaderId()),
+                "it names its successor");
 
         stuck.clear();
         await(() -> group.leader().progress().behind().isEmpty(), "it has caught up");
@@ -145,6 +149,34 @@ class HalfWorkingFaultsTest {
                 .filter(member -> member.raftAddress().equals(address))
                 .map(member -> group.nodes.get(member.id()))
                 .anyMatch(node -> node != null && node.leadership().role().equals("CANDIDATE"));
+    }
+
+    @Test
+    void noSnapshotIsTakenWhileAFollowerReceivesOne() throws Exception {
+        String late = group.follower();
+        group.halt(late);
+        for (int round = 0; round < 3; round++) {
+            group.openSession();
+            assertThat(group.takeSnapshot(group.leaderId())).isTrue();
+        }
+        group.faults =
+                (from, to, message) ->
+                        LinkFaults.Fate.delayed(
+                                Duration.ofSeconds(
+                                        message == RaftMessage.GET_FILE_RESPONSE ? 2 : 0));
+        RaftGroup follower = group.start(late);
+
+        await(
+                () -> {
+                    group.openSession();
+                    return !TestGroup.trySnapshot(group.leader());
+                },
+                "snapshots are postponed");
+
+        assertThat(follower.read(LockStateMachine::sessionCount)).isLessThan(4);
+        group.faults = LinkFaults.NONE;
+        group.awaitEqualStates();
+        assertThat(group.takeSnapshot(group.leaderId())).isTrue();
     }
 
     @Test

@@ -47,6 +47,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -428,6 +429,19 @@ public final class TestGroup implements AutoCloseable {
         long index = group.read(LockStateMachine::appliedIndex);
         Node engine = NodeManager.getInstance().get(cluster, peer(id));
         await(() -> engine.getLastAppliedLogIndex() >= index, "the engine counts " + index);
+        BooleanSupplier isPostponed =
+                () -> engine.getOptions().getSnapshotLogIndexMargin() > tuning.snapshotMargin();
+        return Await.value(
+                "snapshots are no longer postponed",
+                Patience.LONG,
+                () ->
+                        isPostponed.getAsBoolean()
+                                ? Optional.empty()
+                                : Optional.of(trySnapshot(group))
+                                        .filter(taken -> taken || !isPostponed.getAsBoolean()));
+    }
+
+    static boolean trySnapshot(RaftGroup group) {
         CompletableFuture<Boolean> taken = new CompletableFuture<>();
         group.takeSnapshot(taken::complete);
         return taken.orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join();

@@ -16,7 +16,10 @@ class GiveWayRuleTest {
 
     private static Voter voter(String id, long position, long delayMillis, int handovers) {
         return new Voter(
-                id, 0, Optional.of(new PeerReport(false, position, delayMillis, handovers, "")));
+                id,
+                0,
+                Optional.of(
+                        new PeerReport(false, position, delayMillis, handovers, false, "", "")));
     }
 
     @Test

@@ -57,4 +57,17 @@ class PendingWorkTest {
         }
         assertThat(millis).isEqualTo(7_000);
     }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false", "2000, true", "3000, true"})
+    void commitsThatEachTakeSecondsAreTooSlow(long syncMillis, boolean isTooSlow) {
+        for (long now = 0; now <= 8_000; now += ProgressWatch.INTERVAL_MILLIS) {
+            long done = now / syncMillis;
+            assertThat(
+                            work.delay(new Sample(true, true, done + 1, done, done, done), 0, now)
+                                    .millis())
+                    .isLessThan(syncMillis);
+        }
+        assertThat(work.slowForMillis() >= ProgressWatch.STALLED_MILLIS).isEqualTo(isTooSlow);
+    }
 }
