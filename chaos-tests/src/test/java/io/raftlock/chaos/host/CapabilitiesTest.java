@@ -28,6 +28,11 @@ class CapabilitiesTest {
                                         "nsenter: failed to execute nft: No such file or"
                                                 + " directory")))
                 .isEqualTo("nft is not installed (apt-get install nftables)");
+        assertThat(
+                        Reason.of(
+                                new IOException(
+                                        "Cannot run program \"nft\": error=13, Permission denied")))
+                .startsWith("nft is not installed");
         assertThat(Reason.of(new IOException("mkdir: Permission denied"))).isEqualTo("needs root");
     }
 

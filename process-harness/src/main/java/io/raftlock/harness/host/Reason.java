@@ -10,10 +10,14 @@ import java.util.regex.Pattern;
 
 /** Explains to people why this machine cannot do something, and what to install. */
 public final class Reason {
+    /**
+     * The search for a missing program ends in a denial if the PATH has an unreadable directory.
+     */
     private static final Pattern NO_PROGRAM =
             Pattern.compile(
                     "(?:Cannot run program \"|failed to execute )([^\":]+)"
-                            + ".*(?:error=2|No such file)");
+                            + ".*(?:error=2|No such file|Permission denied)");
+
     private static final Pattern NO_RIGHT =
             Pattern.compile("not permitted|permission denied|superuser|must be root");
     private static final Map<String, String> PACKAGES =
