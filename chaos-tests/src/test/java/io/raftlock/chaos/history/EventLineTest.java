@@ -23,6 +23,7 @@ class EventLineTest {
                     new Event.NodeStarted(1, "n1", 2, 4712),
                     new Event.NodeEnded(1, "n1", 2, 137, true),
                     new Event.NodeSeen(1, "n1", "LEADER", 2, "n1", 3, "d", 4, 5, 6),
+                    new Event.HealthSeen(1, "n1", true, false),
                     new Event.MemberChange(
                             1, "n2", Event.Membership.REPLACE, Event.Stage.ACCEPTED, "2 of 3"),
                     new Event.FaultBegan(1, 2, "KILL", "n1", "n1", 3),

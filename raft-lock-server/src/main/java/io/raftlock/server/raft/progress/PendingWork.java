@@ -6,16 +6,12 @@ import java.util.List;
 
 /** Derives the age of a node's pending work from samples. An idle node has none. */
 final class PendingWork {
-    /** A request waits for the entry before it and for its own, and clients retry after 3 s. */
-    private static final long SLOW_COMMIT_MILLIS = 1_400;
 
     private final Timeline unsynced = new Timeline();
     private final Timeline uncommitted = new Timeline();
     private final Standstill unapplied = new Standstill();
     private final Standstill unappended = new Standstill();
-    private final RecentPeak recentCommits = new RecentPeak();
-    private final Standstill slowCommits = new Standstill();
-    private long slowForMillis;
+    private final SlowCommits slowCommits = new SlowCommits();
 
     /** Measures a stage whose queue may rightly be long, as in a replay, as long as it moves. */
     private static final class Standstill {
@@ -40,9 +36,7 @@ final class PendingWork {
         long committed = now.isLeader() ? now.committed() : now.appended();
         boolean awaitsAppend = now.hasProposals() && now.applied() >= now.appended();
         long commitMillis = uncommitted.backlogAge(committed, now.appended(), nowMillis);
-        slowForMillis =
-                slowCommits.age(
-                        recentCommits.with(commitMillis) >= SLOW_COMMIT_MILLIS, 0, nowMillis);
+        slowCommits.observe(committed, commitMillis, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
@@ -68,6 +62,6 @@ final class PendingWork {
 
     /** Returns for how long commits have been so slow that requests time out before them. */
     long slowForMillis() {
-        return slowForMillis;
+        return slowCommits.lastedMillis();
     }
 }

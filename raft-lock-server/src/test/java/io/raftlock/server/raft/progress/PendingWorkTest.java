@@ -70,4 +70,17 @@ class PendingWorkTest {
         }
         assertThat(work.slowForMillis() >= ProgressWatch.STALLED_MILLIS).isEqualTo(isTooSlow);
     }
+
+    @Test
+    void slowCommitsEndWithAQuickOneAndNotWithAPause() {
+        SlowCommits commits = new SlowCommits();
+        commits.observe(1, 6_000, 10_000);
+        for (long now = 10_200; now < 15_000; now += ProgressWatch.INTERVAL_MILLIS) {
+            commits.observe(2, 0, now);
+        }
+        assertThat(commits.lastedMillis()).isEqualTo(6_000);
+
+        commits.observe(3, 0, 15_000);
+        assertThat(commits.lastedMillis()).isZero();
+    }
 }
