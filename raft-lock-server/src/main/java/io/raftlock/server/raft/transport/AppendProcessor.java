@@ -8,6 +8,8 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 
+import io.raftlock.server.raft.engine.Heartbeats;
+
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -44,7 +46,7 @@ record AppendProcessor(
 
     static AppendEntriesRequest after(LogId snapshot, AppendEntriesRequest request) {
         long covered = snapshot.getIndex() - request.getPrevLogIndex();
-        if (covered <= 0) {
+        if (covered <= 0 || hasNoPosition(request)) {
             return request;
         }
         List<EntryMeta> entries = request.getEntriesList();
@@ -60,6 +62,15 @@ record AppendProcessor(
             rest.setData(request.getData().substring((int) bytes));
         }
         return rest.build();
+    }
+
+    /**
+     * While it sends a snapshot, the leader's heartbeats have index 0, which every log accepts.
+     * This node's log may no longer reach back to the snapshot that it loaded, and a refusal during
+     * a transfer can end the leader's heartbeats to it for the rest of the term.
+     */
+    private static boolean hasNoPosition(AppendEntriesRequest request) {
+        return request.getPrevLogIndex() == 0 && Heartbeats.isHeartbeat(request);
     }
 
     @Override

@@ -5,6 +5,9 @@ import static io.raftlock.server.raft.group.TestGroup.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.alipay.sofa.jraft.util.Endpoint;
+
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.Patience;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** Nodes that run and answer heartbeats, but do not do their work. */
@@ -155,10 +160,7 @@ class HalfWorkingFaultsTest {
     void noSnapshotIsTakenWhileAFollowerReceivesOne() throws Exception {
         String late = group.follower();
         group.halt(late);
-        for (int round = 0; round < 3; round++) {
-            group.openSession();
-            assertThat(group.takeSnapshot(group.leaderId())).isTrue();
-        }
+        truncateLogOf(group.leaderId());
         group.faults =
                 (from, to, message) ->
                         LinkFaults.Fate.delayed(
@@ -177,6 +179,52 @@ class HalfWorkingFaultsTest {
         group.faults = LinkFaults.NONE;
         group.awaitEqualStates();
         assertThat(group.takeSnapshot(group.leaderId())).isTrue();
+    }
+
+    @Test
+    void heartbeatsGoOnIfOneIsLostDuringASnapshotTransfer() throws Exception {
+        String late = group.follower();
+        truncateLogOf(late);
+        group.halt(late);
+        RaftGroup follower = group.start(late);
+        truncateLogOf(late);
+        group.isolate(late);
+        truncateLogOf(group.leaderId());
+
+        AtomicReference<Endpoint> receiver = new AtomicReference<>();
+        AtomicInteger heartbeats = new AtomicInteger();
+        group.faults =
+                (from, to, message) -> {
+                    if (message == RaftMessage.GET_FILE_RESPONSE) {
+                        receiver.set(to);
+                        return LinkFaults.Fate.delayed(Duration.ofSeconds(1));
+                    }
+                    boolean isHeartbeat =
+                            message == RaftMessage.APPEND_ENTRIES_REQUEST
+                                    && to.equals(receiver.get());
+                    return isHeartbeat && heartbeats.incrementAndGet() == 1
+                            ? LinkFaults.Fate.LOST
+                            : LinkFaults.Fate.DELIVERED;
+                };
+        group.heal();
+        group.awaitEqualStates();
+        assertThat(heartbeats).hasPositiveValue();
+
+        // Only a heartbeat tells a follower that the last entry is committed.
+        SessionId last = group.openSession();
+        await(
+                () -> follower.read(state -> state.lastCommand(last).isPresent()),
+                "it applies the last entry");
+    }
+
+    private void truncateLogOf(String id) {
+        for (int round = 0; round < 3; round++) {
+            SessionId last = group.openSession();
+            await(
+                    () -> group.nodes.get(id).read(state -> state.lastCommand(last).isPresent()),
+                    id + " is up to date");
+            assertThat(group.takeSnapshot(id)).isTrue();
+        }
     }
 
     @Test

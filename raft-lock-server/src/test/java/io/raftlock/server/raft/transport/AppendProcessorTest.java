@@ -62,4 +62,12 @@ class AppendProcessorTest {
         assertThat(after(3, request)).isSameAs(request);
         assertThat(after(0, entries(1, 2))).isEqualTo(entries(1, 2));
     }
+
+    @Test
+    void aHeartbeatWithoutAPositionIsPassedOnUnchanged() {
+        AppendEntriesRequest probe = entries(1, 0);
+        AppendEntriesRequest heartbeat = probe.toBuilder().clearData().build();
+        assertThat(after(9, heartbeat)).isSameAs(heartbeat);
+        assertThat(after(9, probe).getPrevLogIndex()).isEqualTo(9);
+    }
 }
