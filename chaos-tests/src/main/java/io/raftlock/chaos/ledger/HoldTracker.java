@@ -246,7 +246,7 @@ final class HoldTracker {
                 detachedAt.put(held.claim(), position);
                 long dueMillis =
                         reservations
-                                .detached(held, clockMillis + detach.reservedMillis())
+                                .detached(held, clockMillis + detach.reservedMillis(), isFormat6())
                                 .endMillis();
                 if (endMillis != dueMillis) {
                     anomalies.add(

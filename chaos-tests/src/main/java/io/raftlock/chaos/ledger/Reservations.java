@@ -53,12 +53,19 @@ final class Reservations {
         }
     }
 
-    /** Reserves the lock of a hold until that time, or to the end of its minimum hold. */
-    Reservation detached(LoggedHold hold, long untilMillis) {
+    /**
+     * Reserves the lock of a hold until that time, or to the end of its minimum hold.
+     *
+     * @param recordsMinEnd whether the log format passes the minimum hold on to a take-up
+     */
+    Reservation detached(LoggedHold hold, long untilMillis, boolean recordsMinEnd) {
         takenUp.remove(hold.claim());
         long minEndMillis = removeMinEnd(hold);
         Reservation next =
-                new Reservation(hold.token(), Math.max(untilMillis, minEndMillis), minEndMillis);
+                new Reservation(
+                        hold.token(),
+                        Math.max(untilMillis, minEndMillis),
+                        recordsMinEnd ? minEndMillis : 0);
         byLock.put(hold.lock(), next);
         return next;
     }

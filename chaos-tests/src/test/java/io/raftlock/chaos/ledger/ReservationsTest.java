@@ -76,6 +76,16 @@ class ReservationsTest {
     }
 
     @Test
+    void aHoldDetachedBeforeAnUpgradePassesNoMinimumHoldOn() {
+        holds.granted(claim(1, 200), TOKEN, 1);
+        holds.detached(detach(), 200, 2);
+        holds.formatRaised(Snapshot.LIFETIMES_FORMAT, 2);
+        holds.takenUp(claim(3, 0), TOKEN, 3, 3);
+        holds.released(new Request.Release(SESSION, 4, 0, K, 3, 3), 4);
+        assertThat(tokensAt(0)).isEmpty();
+    }
+
+    @Test
     void aGrantWithinARestoredReservationIsAnAnomaly() {
         detachAndTakeUp(Snapshot.LIFETIMES_FORMAT, 0);
         holds.cancelled(SESSION.value(), 3, 4);
