@@ -16,11 +16,13 @@ import java.util.stream.Collectors;
  * a time in which the cluster could not grant.
  */
 record SteadyGrants(List<Operation> grants, List<Window> gaps) {
+    static final String WORKLOAD = "STEADY";
+
     /** Has no gaps if the run lacks that workload. */
     static SteadyGrants of(RunHistory history) {
         Set<String> clients =
                 history.all(Event.ClientStarted.class)
-                        .filter(client -> client.workload().equals("STEADY"))
+                        .filter(client -> client.workload().equals(WORKLOAD))
                         .map(Event.ClientStarted::client)
                         .collect(Collectors.toSet());
         long endNanos = history.beganNanos(Event.Phase.FINAL).orElse(history.endNanos());

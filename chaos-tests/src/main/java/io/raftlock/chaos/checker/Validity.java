@@ -3,6 +3,7 @@ package io.raftlock.chaos.checker;
 import io.raftlock.chaos.history.Disruptions;
 import io.raftlock.chaos.history.Event.Action;
 import io.raftlock.chaos.history.Event.ClientStarted;
+import io.raftlock.chaos.history.Event.HealthSeen;
 import io.raftlock.chaos.history.Event.NodeSeen;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
@@ -43,6 +44,7 @@ public record Validity(List<String> reasons) {
         checkCache(evidence, reasons);
         checkKeys(evidence, reasons);
         checkOperator(evidence, reasons);
+        checkHealthReports(evidence, reasons);
         checkProofs(evidence, reasons);
         checkLeaders(evidence, reasons);
         checkLedger(evidence, reasons);
@@ -125,6 +127,16 @@ public record Validity(List<String> reasons) {
         }
         if (evidence.ledger().quotas().refusals() == 0) {
             reasons.add("no request was refused for a quota");
+        }
+    }
+
+    /** A probe that never reads a good report could not find a false one either. */
+    private static void checkHealthReports(Evidence evidence, List<String> reasons) {
+        if (hasWorkload(SteadyGrants.WORKLOAD, evidence)
+                && evidence.history()
+                        .all(HealthSeen.class)
+                        .noneMatch(seen -> seen.byPage() && seen.byMetric())) {
+            reasons.add("no node ever reported that it can grant locks");
         }
     }
 

@@ -68,7 +68,7 @@ public final class ClusterFaults implements Injector {
             case FREEZE -> processes.freeze(victims);
             case STARVE -> processes.starve(victims, step.amount());
             case BLOCK_LOG -> ProcessFaults.blockLog(hit.get(0));
-            case LOSE_LARGE -> network.loseLarge(targets, step.amount());
+            case LOSE_LARGE -> network.loseLarge(targets, step);
             case ISOLATE -> network.isolate(targets);
             case HALVES -> network.halves(step.pick());
             case BRIDGE -> network.bridge(step.pick());

@@ -2,6 +2,7 @@ package io.raftlock.chaos.fault;
 
 import io.raftlock.chaos.net.Link;
 import io.raftlock.chaos.net.Shape;
+import io.raftlock.chaos.schedule.Role;
 import io.raftlock.chaos.schedule.Step;
 
 import java.util.ArrayList;
@@ -91,10 +92,14 @@ final class NetworkFaults {
         return new Shaped(touching(targets), shape);
     }
 
-    /** Loses the large packets from the first target to the other nodes. */
-    ActiveFault loseLarge(Targets targets, int maxBytes) {
+    /** Loses large packets where entries flow: to a follower, and from any other target. */
+    ActiveFault loseLarge(Targets targets, Step step) {
+        String node = targets.nodes().get(0);
         return new Shaped(
-                Partitions.outwards(targets.nodes().get(0), nodes), Shape.packetLimit(maxBytes));
+                step.role() == Role.FOLLOWER
+                        ? Partitions.inwards(node, nodes)
+                        : Partitions.outwards(node, nodes),
+                Shape.packetLimit(step.amount()));
     }
 
     private Set<Link> touching(Targets targets) {

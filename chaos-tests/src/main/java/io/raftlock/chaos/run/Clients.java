@@ -89,7 +89,9 @@ final class Clients {
     }
 
     /** Returns the longest session TTL of all clients. */
-    static long longestTtlMillis() {
-        return DEFAULT_TTL_MILLIS;
+    static long longestTtlMillis(Schedule schedule) {
+        return schedule.clients().contains(WorkloadKind.STEADY.name())
+                ? DEFAULT_TTL_MILLIS
+                : LONG_TTL_MILLIS;
     }
 }

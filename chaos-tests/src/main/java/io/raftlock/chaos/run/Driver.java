@@ -130,7 +130,9 @@ final class Driver {
 
     /** A long hold of a hot lock can block all its callers for longer than the settling lasts. */
     private void outwaitLongHolds() {
-        long end = System.nanoTime() + Duration.ofMillis(2 * Clients.longestTtlMillis()).toNanos();
+        long end =
+                System.nanoTime()
+                        + Duration.ofMillis(2 * Clients.longestTtlMillis(schedule)).toNanos();
         while (!recorder.haveAllSucceededSince(phaseNanos) && System.nanoTime() - end < 0) {
             tick();
         }
@@ -179,7 +181,7 @@ final class Driver {
     private void awaitEmpty() {
         long ofRedis = Clients.countOfRedis(schedule) * schedule.nodes();
         boolean awaitsRedis = ofRedis > 0 && schedule.lengthMillis() >= LONG_SCHEDULE.toMillis();
-        Duration bound = GRACE.plusMillis(2 * Clients.longestTtlMillis());
+        Duration bound = GRACE.plusMillis(2 * Clients.longestTtlMillis(schedule));
         until(
                 "no node has sessions, holds or waits",
                 awaitsRedis ? bound.plus(REDIS_IDLE) : bound,

@@ -49,4 +49,13 @@ class HalfWorkingChecksTest {
         gapUntil(20_000);
         assertThat(new HealthCheck().check(run.evidence())).hasSize(violations);
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
+    void aRunWithoutAGoodHealthReportIsInvalid(boolean byPage, boolean byMetric, int reasons) {
+        run.event(new Event.HealthSeen(0, "n2", byPage, byMetric));
+        assertThat(Validity.of(run.evidence()).reasons())
+                .filteredOn(reason -> reason.contains("can grant locks"))
+                .hasSize(reasons);
+    }
 }
