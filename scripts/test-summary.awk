@@ -1,5 +1,5 @@
 # Summarizes the XML reports of Surefire and Failsafe for scripts/test. They have one element per line.
-# Exits with 1 if a test has failed, or if one was skipped and may_skip is 0.
+# Exits with 1 if a test has failed, if none ran, or if one was skipped and may_skip is 0.
 
 function attribute(name,    value) {
     if (!match($0, " " name "=\"[^\"]*")) {
@@ -56,6 +56,9 @@ END {
     if (skipped && !may_skip) {
         print "No test may be skipped with --no-skips: provide what the skipped tests need."
     }
+    if (!tests) {
+        print "No test ran: look for a build error above, or check the options that select tests."
+    }
     printf "Tests: %d passed, %d failed, %d skipped\n", tests - failed - skipped, failed, skipped
-    exit (failed || (skipped && !may_skip))
+    exit (failed || !tests || (skipped && !may_skip))
 }
