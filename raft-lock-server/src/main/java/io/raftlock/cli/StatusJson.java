@@ -29,10 +29,7 @@ final class StatusJson {
         membership.ofLeader().forEach(root.putArray("members")::add);
         report.differences().forEach(root.putArray("differences")::add);
         report.split().ifPresent(split -> write(split, root));
-        root.put(
-                "canGrant",
-                report.leader().isPresent()
-                        && report.health().flatMap(ClusterHealth::unavailability).isEmpty());
+        root.put("canGrant", report.canGrant().orElse(null));
         report.health().ifPresent(health -> write(health, root));
         return root;
     }

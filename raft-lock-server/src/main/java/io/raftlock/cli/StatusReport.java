@@ -81,17 +81,25 @@ record StatusReport(List<Answer> answers) {
     Optional<ClusterHealth> health() {
         return leader().flatMap(
                         leader ->
-                                healthSeenBy(leader.source())
+                                sourceOf(leader)
+                                        .flatMap(Answer.Up::health)
                                         .or(() -> ownView().map(ClusterHealth::new)));
     }
 
-    private Optional<ClusterHealth> healthSeenBy(String id) {
+    /** Whether the cluster can grant locks. Empty if its leader is too old or too slow to say. */
+    Optional<Boolean> canGrant() {
+        if (leader().isEmpty()) {
+            return Optional.of(false);
+        }
+        return leader().flatMap(this::sourceOf)
+                .flatMap(Answer.Up::progress)
+                .map(progress -> new ClusterHealth(List.of(), progress).unavailability().isEmpty());
+    }
+
+    private Optional<Answer.Up> sourceOf(Leader leader) {
         return answers.stream()
-                .flatMap(
-                        node ->
-                                node instanceof Answer.Up up && up.name().equals(id)
-                                        ? up.health().stream()
-                                        : Stream.empty())
+                .filter(node -> node instanceof Answer.Up && node.name().equals(leader.source()))
+                .map(Answer.Up.class::cast)
                 .findFirst();
     }
 

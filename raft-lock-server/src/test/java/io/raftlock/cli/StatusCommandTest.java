@@ -13,6 +13,8 @@ import io.raftlock.protocol.Response.NodeStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,6 +92,26 @@ class StatusCommandTest {
                     .isEqualTo("1970-01-02T00:00:01Z");
             assertThat(program.run("status", "--endpoints", node.address())).isZero();
             assertThat(program.out()).contains("3  1.2.3    1970-01-02T00:00:01Z\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, '', true", "4, is stalled, false", "3, '', null"})
+    void canGrantIsWhatTheLeaderReports(int version, String obstacle, String expected)
+            throws IOException {
+        try (ScriptedNode node =
+                new ScriptedNode(
+                        request ->
+                                Optional.of(
+                                        switch (request.kind()) {
+                                            case HELLO -> new Response.Welcome(version, "n1");
+                                            case DESCRIBE_PROGRESS ->
+                                                    new Response.Progress(
+                                                            obstacle, 0, List.of(), 9);
+                                            default -> status("n1", "LEADER");
+                                        }))) {
+            assertThat(program.run("status", "--json", "--endpoints", node.address())).isZero();
+            assertThat(program.json().get("canGrant")).hasToString(expected);
         }
     }
 

@@ -124,7 +124,7 @@ class StatusReportTest {
                           } ],
                           "members" : [ ],
                           "differences" : [ ],
-                          "canGrant" : true
+                          "canGrant" : null
                         }
                         """);
     }
