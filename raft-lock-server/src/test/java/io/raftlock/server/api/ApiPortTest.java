@@ -33,7 +33,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
@@ -150,7 +149,7 @@ class ApiPortTest {
         }
 
         @Override
-        public CompletableFuture<Response.ClusterView> cluster() {
+        public Response.ClusterView cluster() {
             throw new UnsupportedOperationException();
         }
 
