@@ -6,12 +6,14 @@ import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.raft.group.RaftGroup;
 
+import java.util.concurrent.CompletableFuture;
+
 /** The parts of a node that its HTTP API uses. */
 record NodeForApi(NodeForGateways gateway, RaftGroup group, ActivityRecorder recorder)
         implements ApiNode {
     @Override
-    public Response.ClusterView cluster() {
-        return group.view();
+    public CompletableFuture<Response.ClusterView> cluster() {
+        return CompletableFuture.completedFuture(group.view());
     }
 
     @Override

@@ -4,12 +4,14 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.metrics.Activity;
 
+import java.util.concurrent.CompletableFuture;
+
 /** What the API needs of its node. Called on the API's thread; nothing here blocks. */
 public interface ApiNode {
     GatewayNode gateway();
 
     /** Returns the id of the cluster, and which of its members this node reaches. */
-    Response.ClusterView cluster();
+    CompletableFuture<Response.ClusterView> cluster();
 
     /** Returns whether the cluster can grant locks. */
     Response.Progress progress();

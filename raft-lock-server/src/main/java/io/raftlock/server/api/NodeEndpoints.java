@@ -11,6 +11,7 @@ import io.raftlock.server.metrics.ClusterHealth;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * What a node tells by itself, also without a leader. Open to everybody, like its status and
@@ -23,18 +24,19 @@ final class NodeEndpoints {
 
     private final ServerConfig config;
     private final ApiNode node;
+    private final Executor loop;
 
-    NodeEndpoints(ServerConfig config, ApiNode node) {
+    NodeEndpoints(ServerConfig config, ApiNode node, Executor loop) {
         this.config = config;
         this.node = node;
+        this.loop = loop;
     }
 
     List<Endpoint> all() {
         return List.of(
                 Endpoint.get(HEALTH, call -> health()),
                 Endpoint.get(
-                        "/v1/cluster",
-                        call -> CompletableFuture.completedFuture(cluster(node.cluster()))),
+                        "/v1/cluster", call -> node.cluster().thenApplyAsync(this::cluster, loop)),
                 Endpoint.get("/v1/activity", this::activity, "after"));
     }
 

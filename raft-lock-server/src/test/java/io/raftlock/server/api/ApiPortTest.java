@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
@@ -149,7 +150,7 @@ class ApiPortTest {
         }
 
         @Override
-        public Response.ClusterView cluster() {
+        public CompletableFuture<Response.ClusterView> cluster() {
             throw new UnsupportedOperationException();
         }
 
