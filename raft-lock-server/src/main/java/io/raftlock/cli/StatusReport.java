@@ -93,7 +93,7 @@ record StatusReport(List<Answer> answers) {
         }
         return leader().flatMap(this::sourceOf)
                 .flatMap(Answer.Up::progress)
-                .map(progress -> new ClusterHealth(List.of(), progress).unavailability().isEmpty());
+                .map(ClusterHealth::canGrant);
     }
 
     private Optional<Answer.Up> sourceOf(Leader leader) {

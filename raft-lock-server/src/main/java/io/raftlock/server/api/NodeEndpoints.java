@@ -46,7 +46,7 @@ final class NodeEndpoints {
             throw new ApiError(
                     ApiError.Code.NO_LEADER, "this node knows of no leader: use another node");
         }
-        boolean canGrant = new ClusterHealth(List.of(), node.progress()).unavailability().isEmpty();
+        boolean canGrant = ClusterHealth.canGrant(node.progress());
         return CompletableFuture.completedFuture(
                 Replies.object().put("healthy", true).put("canGrant", canGrant));
     }

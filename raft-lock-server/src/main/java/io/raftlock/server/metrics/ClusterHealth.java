@@ -20,6 +20,11 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         this(members, new Response.Progress("", 0, List.of(), 0));
     }
 
+    /** Whether a cluster that reports this progress can grant a lock now. */
+    public static boolean canGrant(Response.Progress progress) {
+        return new ClusterHealth(List.of(), progress).unavailability().isEmpty();
+    }
+
     /** Returns why the cluster cannot grant a lock now, if that is so. */
     public Optional<String> unavailability() {
         if (!progress.obstacle().isEmpty()) {
