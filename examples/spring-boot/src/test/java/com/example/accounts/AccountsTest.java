@@ -41,6 +41,9 @@ class AccountsTest {
 
     @Test
     void losesNoDepositThatComesAtTheSameTime() {
+        // The first call loads many classes under its lock, so nobody should wait for that one.
+        accounts.deposit(6, 1);
+
         IntStream.range(0, 100).parallel().forEach(i -> accounts.deposit(7, 1));
         assertThat(accounts.balance(7)).isEqualTo(100);
     }
