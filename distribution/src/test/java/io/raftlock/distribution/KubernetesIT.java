@@ -175,6 +175,24 @@ class KubernetesIT {
                 .contains("the majority depends on it");
     }
 
+    @Test
+    void recreateReturnsOnlyWhenTheOldPodIsGone() {
+        shell.run(INSTALL);
+        setReady(true, true, true);
+        String uid = "kubectl get pod raft-lock-0 --ignore-not-found -o jsonpath='{.metadata.uid}'";
+        String before = shell.run(uid);
+
+        // The finalizer keeps the pod until the function waits for it.
+        shell.run(
+                """
+                kubectl patch pod raft-lock-0 -p '{"metadata":{"finalizers":["example.org/keep"]}}'
+                sleep() { kubectl patch pod raft-lock-0 -p '{"metadata":{"finalizers":null}}'; }
+                recreate pod raft-lock-0 raft-lock-1 missing
+                """);
+
+        assertThat(shell.run(uid)).isNotEqualTo(before);
+    }
+
     /** Sets the status of the pods, by ordinal, while no kubelet runs. */
     private void setReady(boolean... isReady) {
         for (int i = 0; i < isReady.length; i++) {
@@ -259,7 +277,7 @@ class KubernetesIT {
 
         String api = "http://" + kubelet.address(PODS[0]) + ":7601/v1/cluster";
         shell.run("curl -fsS -H 'Host: raft-lock-api.%s' %s".formatted(kubelet.namespace(), api));
-        shell.run("kubectl delete pod raft-lock-1; kubectl rollout status statefulset raft-lock");
+        shell.run("recreate pod raft-lock-1; kubectl rollout status statefulset raft-lock");
         assertThat(kubelet.hasStoppedInOrder("raft-lock-1")).as(kubelet::describe).isTrue();
         assertNodesWaitAfterTheLossOfAllData();
     }
@@ -365,7 +383,7 @@ class KubernetesIT {
         shell.run(
                 """
                 kubectl create configmap raft-lock-maintenance --from-literal=pods=raft-lock-0
-                kubectl delete pod raft-lock-0 --now
+                recreate pod raft-lock-0
                 kubectl wait pod/raft-lock-0 --for=create --timeout=3m
                 kubectl wait pod/raft-lock-0 --for=jsonpath='{.status.phase}'=Running --timeout=3m
                 kubectl delete configmap raft-lock-maintenance

@@ -19,11 +19,13 @@ final class Namespace implements AutoCloseable {
     private final Kubelet kubelet;
     private final Path folder;
     private final Path kubeconfig;
+    private final String functions;
 
     Namespace(ControlPlane api, String name, Path folder) throws IOException {
         this.folder = folder;
         archive = Unpacked.in(Files.createDirectory(folder.resolve("archive")));
         kubeconfig = api.createNamespace(name);
+        functions = Section.of("kubernetes.md", "Procedures").script();
         kubelet = new Kubelet(api, name, archive, folder);
     }
 
@@ -60,12 +62,14 @@ final class Namespace implements AutoCloseable {
                 export KUBECONFIG='%s' HOME='%s' EXEC='%s' image=registry.example.org/locks tag=1
                 . '%s'
                 %s
+                %s
                 """
                         .formatted(
                                 kubeconfig,
                                 folder,
                                 kubelet.execScript(""),
                                 Path.of("src/test/resources/kubectl.sh").toAbsolutePath(),
+                                functions,
                                 script));
     }
 
