@@ -277,7 +277,16 @@ class KubernetesIT {
 
         String api = "http://" + kubelet.address(PODS[0]) + ":7601/v1/cluster";
         shell.run("curl -fsS -H 'Host: raft-lock-api.%s' %s".formatted(kubelet.namespace(), api));
-        shell.run("recreate pod raft-lock-1; kubectl rollout status statefulset raft-lock");
+        // Unlike recreate, this leaves the pod its grace period.
+        shell.run("kubectl delete pod raft-lock-1 --wait=false");
+        Await.until(
+                "the old pod is gone",
+                Unpacked.BOUND,
+                () ->
+                        kubelet.get("pods/raft-lock-1")
+                                .filter(pod -> pod.path("metadata").has("deletionTimestamp"))
+                                .isEmpty());
+        shell.run("kubectl rollout status statefulset raft-lock");
         assertThat(kubelet.hasStoppedInOrder("raft-lock-1")).as(kubelet::describe).isTrue();
         assertNodesWaitAfterTheLossOfAllData();
     }
