@@ -8,6 +8,7 @@ import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** No leader lasts for as long as sessions live. */
+@Tag("alone") // Nodes must restart before the clients' leases run out.
 class DeadSessionIT {
     private static final int DEAD = 50;
     private static final int LIVE = 20;

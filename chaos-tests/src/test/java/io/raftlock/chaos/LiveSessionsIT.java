@@ -6,11 +6,13 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** Sessions whose clients live go on, whatever befalls the leader. */
+@Tag("alone") // Nodes must restart before the clients' leases run out.
 class LiveSessionsIT {
     @Test
     void noLiveSessionEndsWhenLeadersDieOrHandOverOrAllRestart() throws Exception {
