@@ -1,5 +1,6 @@
 package io.raftlock.harness.cluster;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response.NodeStatus;
 
@@ -8,6 +9,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /**
  * What the nodes of a cluster answered when they were asked for their status.
@@ -17,20 +21,27 @@ import java.util.Optional;
  */
 public record ClusterStatus(int asked, List<NodeStatus> nodes) {
     private static final Duration BOUND = Duration.ofSeconds(2);
+    private static final Executor THREADS =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("cluster-status", true));
 
     public ClusterStatus {
         nodes = List.copyOf(nodes);
     }
 
     /**
-     * Asks all nodes, one after the other.
+     * Asks all nodes at once, as the log moves on while a node computes the digest of a large
+     * state.
      *
      * @param endpoints host:port of each
      */
     public static ClusterStatus of(List<String> endpoints) {
+        List<CompletableFuture<Optional<NodeStatus>>> responses =
+                endpoints.stream()
+                        .map(each -> CompletableFuture.supplyAsync(() -> ofNode(each), THREADS))
+                        .toList();
         return new ClusterStatus(
                 endpoints.size(),
-                endpoints.stream().flatMap(each -> ofNode(each).stream()).toList());
+                responses.stream().flatMap(each -> each.join().stream()).toList());
     }
 
     /** Asks one node; empty if it does not answer. */
@@ -68,7 +79,7 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
                         == 1;
     }
 
-    private boolean isComplete() {
+    boolean isComplete() {
         return nodes.size() == asked;
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -23,6 +24,9 @@ import java.util.stream.Collectors;
 public final class ProcessCluster implements AutoCloseable {
     private static final Duration BOUND = Duration.ofMinutes(3);
     private static final int LOG_LINES_SHOWN = 60;
+
+    /** A node reuses a digest for this many times as long as it took to compute. */
+    private static final int DIGEST_REUSE_FACTOR = 10;
 
     private final Distribution distribution = Distribution.find();
     private final LoopbackPorts ports = new LoopbackPorts();
@@ -134,11 +138,20 @@ public final class ProcessCluster implements AutoCloseable {
     /** Waits until all nodes that run have the same state at the same position, and returns it. */
     public NodeStatus awaitAgreement() {
         return Await.value(
-                        "all nodes that run have one digest at one applied index",
-                        BOUND,
-                        () -> Optional.of(status()).filter(ClusterStatus::isInSync))
-                .nodes()
-                .get(0);
+                "all nodes that run have one digest at one applied index", BOUND, this::agreement);
+    }
+
+    private Optional<NodeStatus> agreement() {
+        long start = System.nanoTime();
+        ClusterStatus status = status();
+        if (status.isInSync()) {
+            return Optional.of(status.nodes().get(0));
+        }
+        if (status.isComplete()) {
+            // Let all cached digests expire, or each node renews its own at a different index.
+            LockSupport.parkNanos(DIGEST_REUSE_FACTOR * (System.nanoTime() - start));
+        }
+        return Optional.empty();
     }
 
     /** Returns the end of each node's log, for the report of a failure. */
