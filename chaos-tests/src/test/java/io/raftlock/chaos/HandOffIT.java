@@ -131,6 +131,10 @@ class HandOffIT {
             for (CompletableFuture<Optional<LockGrant>> each : timed) {
                 assertThat(each.get(BOUND.toSeconds(), TimeUnit.SECONDS)).isEmpty();
             }
+            // Follows each client's acquires and cancels, which may still be on their way.
+            for (RaftLockClient client : clients) {
+                client.lock("after").run(() -> {});
+            }
             Await.until("nobody waits", BOUND, () -> cluster.awaitAgreement().waiters() == 0);
             assertThat(cluster.awaitAgreement().holds()).isOne();
             held.release();

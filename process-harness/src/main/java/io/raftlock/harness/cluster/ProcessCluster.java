@@ -4,8 +4,12 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Unchecked;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import java.util.stream.Collectors;
  */
 public final class ProcessCluster implements AutoCloseable {
     private static final Duration BOUND = Duration.ofMinutes(3);
+    private static final Duration ANSWER_BOUND = Duration.ofSeconds(10);
     private static final int LOG_LINES_SHOWN = 60;
 
     /** A node reuses a digest for this many times as long as it took to compute. */
@@ -135,10 +140,36 @@ public final class ProcessCluster implements AutoCloseable {
         return nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
-    /** Waits until all nodes that run have the same state at the same position, and returns it. */
+    /**
+     * Waits until all nodes that run have the same state at the same position, and returns it. It
+     * includes everything that was applied before the call, although nodes cache their status.
+     */
     public NodeStatus awaitAgreement() {
+        long applied =
+                nodes.stream()
+                        .filter(NodeProcess::isRunning)
+                        .mapToLong(ProcessCluster::appliedIndex)
+                        .max()
+                        .orElse(0);
         return Await.value(
-                "all nodes that run have one digest at one applied index", BOUND, this::agreement);
+                "all nodes that run have one digest at one applied index",
+                BOUND,
+                () -> agreement().filter(status -> status.appliedIndex() >= applied));
+    }
+
+    /** Returns 0 if the node does not answer. */
+    private static long appliedIndex(NodeProcess node) {
+        Request.Hello hello =
+                new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
+        try (NodeConnection connection =
+                NodeConnection.open(node.spec().clientAddress(), ANSWER_BOUND, hello, null)) {
+            return connection.call(new Request.DescribeProgress())
+                            instanceof Response.Progress progress
+                    ? progress.appliedIndex()
+                    : 0;
+        } catch (IOException notThere) {
+            return 0;
+        }
     }
 
     private Optional<NodeStatus> agreement() {
