@@ -35,6 +35,8 @@ function reason(    text) {
 
 !in_text && /^    <(failure|error)[ >\/]/ && !has_failed++ {
     failures[++failed] = class (method == "" ? "" : "." method)
+    gsub(/&#10; */, " ")
+    causes[failed] = substr(attribute("type") ": " attribute("message"), 1, 300)
 }
 
 !in_text && /^    <skipped[ >\/]/ {
@@ -52,6 +54,7 @@ END {
     }
     for (at = 1; at <= failed; at++) {
         print "Failed: " failures[at]
+        print "    " causes[at]
     }
     if (skipped && !may_skip) {
         print "No test may be skipped with --no-skips: provide what the skipped tests need."
