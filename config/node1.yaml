@@ -31,6 +31,10 @@ redis-address: 127.0.0.1:7701
 # that the loss of all disks does not go unnoticed.
 # bootstrap: true
 
+# Keeps the log at this format until "raft-lock finalize-upgrade", so that an upgrade can be rolled
+# back. Not set by default.
+# hold-format: 6
+
 # All nodes, with the addresses at which other nodes and clients reach them. The same on every node.
 # This list only bootstraps the cluster: use "raft-lock members" to change a running one.
 members:

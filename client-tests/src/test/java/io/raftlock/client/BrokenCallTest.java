@@ -13,13 +13,13 @@ import java.util.concurrent.FutureTask;
 /** The client's own work on the loop throws: the call that it was for fails, and no other. */
 class BrokenCallTest extends SimulatedClient {
 
-    /** As when there is no memory to write a request to. */
+    /** As with a request that cannot be encoded. For errors, see {@link ClientRestartTest}. */
     private void breakAtNext(Class<? extends Request> kind) {
         cluster.extraNanos =
                 request -> {
                     if (kind.isInstance(request)) {
                         cluster.extraNanos = sent -> 0;
-                        throw new OutOfMemoryError("thrown by a test");
+                        throw new UnsupportedOperationException("thrown by a test");
                     }
                     return 0;
                 };
@@ -28,7 +28,7 @@ class BrokenCallTest extends SimulatedClient {
     private static void assertBroken(CompletableFuture<?> call, Class<?> failure) {
         assertThat(failureOf(call))
                 .isInstanceOf(failure)
-                .hasRootCauseInstanceOf(OutOfMemoryError.class);
+                .hasRootCauseInstanceOf(UnsupportedOperationException.class);
     }
 
     @Test
@@ -81,7 +81,8 @@ class BrokenCallTest extends SimulatedClient {
                                                 return cluster.connect(address, listener);
                                             }
                                             hasFailed[0] = true;
-                                            throw new OutOfMemoryError("thrown by a test");
+                                            throw new UnsupportedOperationException(
+                                                    "thrown by a test");
                                         },
                                         2));
         CompletableFuture<LockGrant> broken = other.lock("k").acquireAsync();
@@ -99,6 +100,6 @@ class BrokenCallTest extends SimulatedClient {
         FutureTask<?> broken = thread.start(() -> client.describe("k"));
         assertThatThrownBy(() -> thread.finishNow(broken))
                 .hasCauseInstanceOf(IllegalStateException.class)
-                .hasRootCauseInstanceOf(OutOfMemoryError.class);
+                .hasRootCauseInstanceOf(UnsupportedOperationException.class);
     }
 }

@@ -5,12 +5,15 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.raftlock.client.internal.base.ClientLog;
+
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Catches what a class logs during a test, so that nobody else sees it. */
 public final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
@@ -29,6 +32,7 @@ public final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext test) {
+        ClientLog.flush(TimeUnit.MINUTES.toNanos(1));
         events.start();
         logger.addAppender(events);
         logger.setLevel(level);
@@ -43,10 +47,11 @@ public final class CaughtLog implements BeforeEachCallback, AfterEachCallback {
     }
 
     public List<ILoggingEvent> events() {
+        ClientLog.flush(TimeUnit.MINUTES.toNanos(1));
         return events.list;
     }
 
     public List<String> lines() {
-        return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        return events().stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** Locks that an operator frees. */
 class ForcedReleaseTest extends CachingClient {
@@ -160,5 +162,20 @@ class ForcedReleaseTest extends CachingClient {
         assertFree("after half a second");
         assertThat(registry.get("raftlock.client.losses").tag("reason", "forced").counter().count())
                 .isOne();
+    }
+
+    @Test
+    void aClientHearsOfMoreForcedReleasesThanTheClusterRemembers() {
+        List<LockGrant> grants =
+                IntStream.range(0, 200).mapToObj(at -> grant(client.lock("many/" + at))).toList();
+        cluster.responseArrives = (response, push) -> false;
+        grants.forEach(each -> server.forceRelease(each.lockName(), Duration.ZERO, ""));
+        loop.advance(TIME_TO_STOP.plus(TICK.multipliedBy(2)));
+        cluster.cutConnections();
+        cluster.responseArrives = (response, push) -> true;
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(grants)
+                .allSatisfy(
+                        each -> assertThat(each.lost()).isCompletedWithValue(LossReason.FORCED));
     }
 }

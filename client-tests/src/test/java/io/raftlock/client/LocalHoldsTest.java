@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.Lender;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
@@ -124,5 +131,43 @@ class LocalHoldsTest extends SimulatedClient {
                 .isThrownBy(() -> client.lockSet("a", "b").lockWith(LOCAL));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder().whenUnavailable(UnavailablePolicy.LOCAL));
+    }
+
+    @Test
+    void aHoldThatIsReleasedBeforeItsTimerStartsIsNotLost() {
+        List<String> told = new ArrayList<>();
+        Lender lender =
+                new Lender() {
+                    @Override
+                    public boolean isLeaseLive(long nowNanos) {
+                        return true;
+                    }
+
+                    @Override
+                    public long leaseLeftNanos(long nowNanos) {
+                        return Long.MAX_VALUE;
+                    }
+
+                    @Override
+                    public LossReason leaseEnd() {
+                        return LossReason.CLIENT_CLOSED;
+                    }
+
+                    @Override
+                    public String explanation(LossReason lost) {
+                        return "";
+                    }
+
+                    @Override
+                    public void holdEnded(Hold hold, LossReason reason) {
+                        told.add(reason.name());
+                    }
+                };
+        Hold hold =
+                new Hold(new LockRequest(new LockName("k"), 1, 0, ""), 0, null, loop, lender, null);
+        assertThat(hold.startRelease()).isTrue();
+        loop.execute(hold::startTimer);
+        loop.settle();
+        assertThat(told).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.raftlock.client;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.connection.InternalLimits;
 
 import java.security.SecureRandom;
 import java.util.Random;
@@ -21,6 +22,7 @@ final class TestPlatform {
                 "test",
                 "test-host",
                 ProcessHandle.current().pid(),
-                () -> {});
+                () -> {},
+                InternalLimits.STANDARD);
     }
 }

@@ -9,7 +9,8 @@ public enum LossReason {
     LEASE_RAN_OUT,
     /**
      * The cluster reports that there is no such session: no keep-alive arrived in time, or the
-     * cluster was restored. The message of the exception says which.
+     * cluster was restored. Or the client has failed internally, as after an {@link
+     * OutOfMemoryError}, and leaves the session to expire. The message of the exception says which.
      */
     SESSION_EXPIRED,
     /** The cluster reports that the session was closed, though not by this client. */

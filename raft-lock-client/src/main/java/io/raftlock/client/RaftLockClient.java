@@ -16,7 +16,6 @@ import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.locks.ClusterStripedLock;
 import io.raftlock.client.internal.locks.Locks;
 import io.raftlock.client.internal.session.ClientSession;
-import io.raftlock.client.internal.session.SessionKeeper;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
@@ -64,12 +63,10 @@ public final class RaftLockClient implements AutoCloseable {
 
     private final ClientCore core;
     private final Locks locks;
-    private final SessionKeeper keeper;
 
     private RaftLockClient(ClientCore core) {
         this.core = core;
         this.locks = core.locks();
-        this.keeper = core.router().keeper();
     }
 
     /** Returns a builder with defaults for everything but the endpoints. */
@@ -263,12 +260,12 @@ public final class RaftLockClient implements AutoCloseable {
 
     /** Returns the id of the session, as in the nodes' logs, or empty if none is open. */
     public Optional<SessionId> sessionId() {
-        return Optional.ofNullable(keeper.session()).flatMap(ClientSession::id);
+        return Optional.ofNullable(core.router().keeper().session()).flatMap(ClientSession::id);
     }
 
     /** Returns the state of the session, according to the local clock. */
     public SessionState sessionState() {
-        return keeper.state();
+        return core.router().keeper().state();
     }
 
     /**
@@ -277,7 +274,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @param listener called on the callback executor
      */
     public void addSessionListener(SessionListener listener) {
-        keeper.events().add(Objects.requireNonNull(listener, "listener"));
+        core.router().keeper().events().add(Objects.requireNonNull(listener, "listener"));
     }
 
     /**
@@ -286,7 +283,7 @@ public final class RaftLockClient implements AutoCloseable {
      * @param listener to remove; nothing happens if it was not added
      */
     public void removeSessionListener(SessionListener listener) {
-        keeper.events().remove(listener);
+        core.router().keeper().events().remove(listener);
     }
 
     /**

@@ -13,7 +13,9 @@ import io.raftlock.protocol.ResponseFrame;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A connection to one node, with any number of requests in flight. It has no timeouts and retries
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
  * <p>Owned by its event loop, where futures complete. Any thread may open it, ask and close it.
  */
 public final class Connection {
-    private final EventLoop loop;
+    private final Executor onLoop;
     private final Request.Hello hello;
     private final Consumer<Response> pushes;
     private final FrameChannel frames;
@@ -34,10 +36,23 @@ public final class Connection {
      * @param pushes receives the responses that no request asked for
      */
     public Connection(EventLoop loop, Request.Hello hello, Consumer<Response> pushes) {
-        this.loop = loop;
+        this(task -> runOn(loop, task), hello, pushes, events -> new FrameChannel(loop, events));
+    }
+
+    /**
+     * Creates a connection over any channel, such as a simulated one.
+     *
+     * @param onLoop runs a task on the channel's loop, at once if that is the caller
+     */
+    public Connection(
+            Executor onLoop,
+            Request.Hello hello,
+            Consumer<Response> pushes,
+            Function<FrameChannel.Listener, FrameChannel> channel) {
+        this.onLoop = onLoop;
         this.hello = hello;
         this.pushes = pushes;
-        frames = new FrameChannel(loop, new Events());
+        frames = channel.apply(new Events());
         conversation = new Conversation<>(hello);
     }
 
@@ -48,14 +63,19 @@ public final class Connection {
      * @param secure adds the handlers for TLS, if any
      */
     public CompletableFuture<Response> open(Bootstrap node, Consumer<Channel> secure) {
-        onLoop(() -> frames.connect(node, secure, frames::fail));
+        onLoop.execute(() -> frames.connect(node, secure, frames::fail));
+        return greeting;
+    }
+
+    /** Returns the answer to Hello. */
+    public CompletableFuture<Response> greeting() {
         return greeting;
     }
 
     /** Sends a request, whether or not the node understands it. Call it after the Welcome. */
     public CompletableFuture<Response> ask(Request request) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        onLoop(() -> send(request, answer));
+        onLoop.execute(() -> send(request, answer));
         return answer;
     }
 
@@ -88,7 +108,7 @@ public final class Connection {
 
     /** Closes the connection without waiting. Requests already made are still sent. */
     public void close() {
-        onLoop(
+        onLoop.execute(
                 () -> {
                     frames.close();
                     end(new IOException("the connection was closed"));
@@ -103,7 +123,7 @@ public final class Connection {
         answers.forEach(answer -> answer.completeExceptionally(reason));
     }
 
-    private void onLoop(Runnable task) {
+    private static void runOn(EventLoop loop, Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
         } else {

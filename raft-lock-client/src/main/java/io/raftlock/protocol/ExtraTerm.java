@@ -12,7 +12,13 @@ public enum ExtraTerm {
      * 1 for a cached acquire on behalf of callers that wait in their client. It gets spare tokens
      * although others wait, and a recall with them.
      */
-    HAND_OFF(128, 6);
+    HAND_OFF(128, 6),
+
+    /**
+     * The number of the acquire whose lock the calling thread took last and still holds. A hint,
+     * with which the acquire bypasses the sets that wait for that thread. Since version 4.
+     */
+    NESTED_IN(129, 7);
 
     private final int field;
     private final int format;

@@ -497,6 +497,18 @@ public sealed interface Request {
     record DescribeProgress() implements Request {}
 
     /**
+     * Says that no caller waits for an HTTP acquire on this connection any more. The acquire keeps
+     * its place for a repeat. Since version 4. Internal, not public API.
+     */
+    record CallerLeft(SessionId session, long acquireNumber) implements Request {}
+
+    /**
+     * Raises the log format to the newest, although it is held. Can be repeated. Since version 4.
+     * Internal, not public API.
+     */
+    record FinalizeUpgrade(String secret) implements Administrative {}
+
+    /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
      */
@@ -615,7 +627,9 @@ public sealed interface Request {
         LIST_LOCKS_OF_SESSION(44, 3, ListLocksOfSession.class),
         TRANSACT(45, 3, Transact.class),
         DESCRIBE_NODE(46, 4, DescribeNode.class),
-        DESCRIBE_PROGRESS(47, 4, DescribeProgress.class);
+        DESCRIBE_PROGRESS(47, 4, DescribeProgress.class),
+        CALLER_LEFT(48, 4, CallerLeft.class),
+        FINALIZE_UPGRADE(49, 4, FinalizeUpgrade.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

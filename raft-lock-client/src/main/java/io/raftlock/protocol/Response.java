@@ -332,8 +332,17 @@ public sealed interface Response {
      *
      * @param version of raft-lock, such as 0.3.0
      * @param startedEpochMillis by the node's wall clock; changes only with a restart
+     * @param format of the log, as far as the node has applied it
+     * @param newestFormat that the node can read
+     * @param isFormatHeld whether its configuration keeps the format from rising to that
      */
-    record NodeInfo(String version, long startedEpochMillis) implements Response {}
+    record NodeInfo(
+            String version,
+            long startedEpochMillis,
+            int format,
+            int newestFormat,
+            boolean isFormatHeld)
+            implements Response {}
 
     /**
      * Whether the cluster can grant locks, as one node sees it. Since version 4. Internal, not

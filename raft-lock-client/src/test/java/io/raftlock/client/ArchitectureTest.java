@@ -14,6 +14,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
+import io.raftlock.client.internal.base.ClientLog;
+
 /** Which packages of the client's jar may use which. */
 @AnalyzeClasses(packages = "io.raftlock", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -43,4 +45,12 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.netty..");
+
+    @ArchTest
+    static final ArchRule noAppenderCanBlockTheClient =
+            noClasses()
+                    .that(resideInAPackage(INTERNAL).and(not(belongToAnyOf(ClientLog.class))))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("org.slf4j..");
 }

@@ -331,8 +331,10 @@ class GoldenFramesTest {
                         "orders/42"));
         response("response.deleted", new Response.Deleted(2));
         request("request.describe_node", new Request.DescribeNode());
-        response("response.node_info", new Response.NodeInfo("1.2.3", 0x0102030405L));
+        response("response.node_info", new Response.NodeInfo("1.2.3", 0x0102030405L, 6, 7, true));
         request("request.describe_progress", new Request.DescribeProgress());
+        request("request.caller_left", new Request.CallerLeft(session, 7));
+        request("request.finalize_upgrade", new Request.FinalizeUpgrade("s"));
         response("response.progress", new Response.Progress("why", 0x0102L, List.of("n2"), 7));
         request("request.describe_cluster", new Request.DescribeCluster());
         Response.Member voter =

@@ -63,6 +63,7 @@ public final class Main {
                     EndSessionCommand.class,
                     DeleteCommand.class,
                     TransferCommand.class,
+                    FinalizeUpgradeCommand.class,
                     MembersCommand.class,
                     UsersCommand.class,
                     QuotasCommand.class,

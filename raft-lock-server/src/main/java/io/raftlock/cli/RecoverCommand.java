@@ -54,7 +54,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!Files.exists(config.dataDir())) {
             throw noData(config);
         }
-        try (Founder founder = Founder.open(config)) {
+        try (Founder founder = Founder.open(node)) {
             if (FoundingOptions.isFinished(config, founder, output)) {
                 return ExitCode.OK;
             }

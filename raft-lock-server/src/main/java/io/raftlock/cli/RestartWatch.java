@@ -24,8 +24,8 @@ final class RestartWatch {
     /** Empty if the node was down. Its connection is closed with the calls. */
     private final Optional<Contact> first;
 
-    /** An open connection, and the answer to DescribeNode unless the node is too old for it. */
-    private record Contact(Connection connection, Optional<Response> info) {}
+    /** An open connection, and the node's start time unless it is too old to tell. */
+    private record Contact(Connection connection, Optional<Long> started) {}
 
     RestartWatch(NodeCalls calls, Answer node) {
         this.calls = calls;
@@ -46,9 +46,9 @@ final class RestartWatch {
             return false;
         }
         now.get().connection().close();
-        Optional<Response> before = first.flatMap(Contact::info);
-        if (before.isPresent() || now.get().info().isPresent()) {
-            return !before.equals(now.get().info());
+        Optional<Long> before = first.flatMap(Contact::started);
+        if (before.isPresent() || now.get().started().isPresent()) {
+            return !before.equals(now.get().started());
         }
         // Nodes close idle connections, and a rebooted host resets one only when it is used.
         first.ifPresent(old -> old.connection().ask(new Request.Status()));
@@ -64,17 +64,18 @@ final class RestartWatch {
         if (!connection.conversation().understands(request)) {
             return Optional.of(new Contact(connection, Optional.empty()));
         }
-        Optional<Response> info =
+        Optional<Long> started =
                 connection
                         .ask(request)
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .handle((answer, failure) -> Optional.ofNullable(answer))
                         .join()
-                        .filter(Response.NodeInfo.class::isInstance);
-        if (info.isEmpty()) {
+                        .filter(Response.NodeInfo.class::isInstance)
+                        .map(answer -> ((Response.NodeInfo) answer).startedEpochMillis());
+        if (started.isEmpty()) {
             connection.close();
             return Optional.empty();
         }
-        return Optional.of(new Contact(connection, info));
+        return Optional.of(new Contact(connection, started));
     }
 }

@@ -55,7 +55,7 @@ final class RestoreCommand implements Callable<Integer> {
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(backup.state(), backup.highestToken(), backup.taken());
             long epochBase = given.epochBase(copy);
-            try (Founder founder = Founder.open(config)) {
+            try (Founder founder = Founder.open(node)) {
 
                 if (FoundingOptions.isFinished(config, founder, output)) {
                     return ExitCode.OK;

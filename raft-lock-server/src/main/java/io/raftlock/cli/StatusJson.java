@@ -31,6 +31,7 @@ final class StatusJson {
         report.split().ifPresent(split -> write(split, root));
         root.put("canGrant", report.canGrant().orElse(null));
         report.health().ifPresent(health -> write(health, root));
+        report.pendingUpgrade().ifPresent(holding -> root.put("upgradePending", true));
         return root;
     }
 
@@ -72,7 +73,9 @@ final class StatusJson {
         node.put("sessions", status.sessions());
         node.put("holds", status.holds());
         node.put("waiters", status.waiters());
-        up.info().ifPresent(info -> node.put("version", info.version()));
+        up.info()
+                .ifPresent(
+                        info -> node.put("version", info.version()).put("format", info.format()));
         up.started().ifPresent(time -> node.put("started", time.toString()));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.server.metrics.ClusterHealth;
@@ -196,5 +197,21 @@ record StatusReport(List<Answer> answers) {
                                                 same.get(0).appliedIndex(),
                                                 same.stream().map(NodeStatus::nodeId).toList()))
                 .toList();
+    }
+
+    /** Returns what a node says that holds the log format, unless another has seen it raised. */
+    Optional<Response.NodeInfo> pendingUpgrade() {
+        List<Response.NodeInfo> nodes =
+                answers().stream()
+                        .flatMap(
+                                node ->
+                                        node instanceof Answer.Up up
+                                                ? up.info().stream()
+                                                : Stream.empty())
+                        .toList();
+        int format = nodes.stream().mapToInt(Response.NodeInfo::format).max().orElse(0);
+        return nodes.stream()
+                .filter(node -> node.isFormatHeld() && node.format() == format)
+                .findFirst();
     }
 }

@@ -59,6 +59,7 @@ final class StatusText {
                                 health.warnings()
                                         .forEach(warning -> lines.add("degraded: " + warning)));
         lines.addAll(report.differences());
+        report.pendingUpgrade().map(StatusText::text).ifPresent(lines::add);
         return lines;
     }
 
@@ -118,6 +119,11 @@ final class StatusText {
                     case 1 -> ", 1 is not a member";
                     default -> ", " + nonMembers + " are not members";
                 };
+    }
+
+    private static String text(NodeInfo holding) {
+        return "upgrade pending: the log format is held at %d; \"raft-lock finalize-upgrade\" raises it to %d"
+                .formatted(holding.format(), holding.newestFormat());
     }
 
     private static String text(Leader leader) {

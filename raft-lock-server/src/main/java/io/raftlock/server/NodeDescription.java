@@ -5,6 +5,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.config.DurationText;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.StateDigest;
 import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
@@ -35,8 +36,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     private final NodeConfig whole;
     private final ServerConfig config;
     private final ReplicatedLog log;
-    private final Response info =
-            new Response.NodeInfo(ServerMetrics.VERSION, System.currentTimeMillis());
+    private final long startedEpochMillis = System.currentTimeMillis();
 
     /** Owned by the thread that computes digests. */
     private @Nullable StateSummary last;
@@ -76,7 +76,13 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public Response info() {
-        return info;
+        int format = log.read(LockStateMachine::format);
+        return new Response.NodeInfo(
+                ServerMetrics.VERSION,
+                startedEpochMillis,
+                format,
+                Formats.NEWEST,
+                Math.max(format, whole.formatLimit()) < Formats.NEWEST);
     }
 
     @Override

@@ -81,6 +81,7 @@ public final class RaftLockServer implements AutoCloseable {
                         config.limits().connections(), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatal.fatal("the tick thread failed", failure));
         group = new RaftGroup(GroupSetup.settings(whole, tls), fatal);
+        group.holdFormat(whole.formatLimit());
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
         backups =
                 new Backups(

@@ -30,7 +30,8 @@ class RollingRestartTest {
         return Optional.of(
                 switch (request.kind()) {
                     case HELLO -> new Response.Welcome(protocol, "n1");
-                    case DESCRIBE_NODE -> new Response.NodeInfo("1.2.3", startedMillis);
+                    case DESCRIBE_NODE ->
+                            new Response.NodeInfo("1.2.3", startedMillis, 7, 7, false);
                     default -> new Response.NodeStatus("n1", "LEADER", 2, "n1", 9, "d1", 0, 0, 0);
                 });
     }

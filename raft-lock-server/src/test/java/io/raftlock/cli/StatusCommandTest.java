@@ -83,7 +83,8 @@ class StatusCommandTest {
                                         switch (request.kind()) {
                                             case HELLO -> new Response.Welcome(4, "n1");
                                             case DESCRIBE_NODE ->
-                                                    new Response.NodeInfo("1.2.3", 86_401_500);
+                                                    new Response.NodeInfo(
+                                                            "1.2.3", 86_401_500, 7, 7, false);
                                             default -> status("n1", "LEADER");
                                         }))) {
             assertThat(program.run("status", "--json", "--endpoints", node.address())).isZero();

@@ -13,6 +13,7 @@ import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.protocol.Response.NodeStatus;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class MixedCluster implements AutoCloseable {
     private final Map<String, ServerProcess> processes = new ConcurrentHashMap<>();
     private final Map<String, Distribution> builds = new HashMap<>();
     private final Distribution current;
+    private String settingsOfCurrent = "";
     private final Thread atExit = new Thread(this::killAll);
 
     /** Writes the configurations, and starts no node. */
@@ -69,6 +71,28 @@ final class MixedCluster implements AutoCloseable {
         return !OldRelease.HAS_ONLY_MUTEXES || build.equals(current);
     }
 
+    /** From now on, this build runs with that format held. Older builds would reject the key. */
+    void holdFormat(int format) {
+        settingsOfCurrent = "hold-format: " + format + "\n";
+    }
+
+    private Path configFor(NodeSpec spec, Distribution build) {
+        if (!build.equals(current)) {
+            return hasAdministration(build) ? spec.configFile() : configWithoutSecret(spec);
+        }
+        try {
+            Path file =
+                    spec.folder()
+                            .resolve(settingsOfCurrent.isEmpty() ? "current.yaml" : "held.yaml");
+            return Files.exists(file)
+                    ? file
+                    : Files.writeString(
+                            file, Files.readString(spec.configFile()) + settingsOfCurrent);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     void startAll(Distribution build) {
         IDS.forEach(id -> start(id, build));
         IDS.forEach(id -> awaitReady(id, build));
@@ -85,7 +109,7 @@ final class MixedCluster implements AutoCloseable {
 
     private void start(String id, Distribution build) {
         NodeSpec spec = specs.get(IDS.indexOf(id));
-        Path config = hasAdministration(build) ? spec.configFile() : configWithoutSecret(spec);
+        Path config = configFor(spec, build);
         ServerProcess process =
                 new ServerProcess(id, build.server(JVM_FLAGS, config), spec.logFile());
         processes.put(id, process);
@@ -135,7 +159,7 @@ final class MixedCluster implements AutoCloseable {
         line.addAll(JVM_FLAGS);
         line.addAll(List.of("-jar", build.jar().toString()));
         line.addAll(List.of(arguments));
-        line.addAll(List.of("--config", specs.get(0).configFile().toString()));
+        line.addAll(List.of("--config", configFor(specs.get(0), build).toString()));
         return Programs.check(Expect.BOUND, line, "");
     }
 

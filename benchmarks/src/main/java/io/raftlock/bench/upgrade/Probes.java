@@ -60,6 +60,7 @@ final class Probes implements AutoCloseable {
         return List.of(
                 "oversized waiter " + oversizedWaiter(),
                 "ordered locker behind a set " + orderedLockerBehindASet(),
+                "timed locker that keeps passing a set " + timedLockerAgainstNameOrder(),
                 "upgrade without its read hold " + upgradeWithoutItsReadHold(),
                 "minimum hold after a take-up " + minimumHoldAfterATakeUp(),
                 "mutex named like a latch that was only read " + nameOfALatchThatWasRead());
@@ -86,6 +87,24 @@ final class Probes implements AutoCloseable {
         CompletableFuture<?> next = first.lock(prefix + "b").tryAcquireAsync(LONG, owned);
         compareDigests();
         return outcome(next);
+    }
+
+    /** Formats 6 and 7 keep different records of these passes. */
+    private String timedLockerAgainstNameOrder() {
+        AcquireOptions owned = PLAIN.owner("against-order");
+        LockGrant held = first.lock(prefix + "z").acquire(owned);
+        kept.add(second.lockSet(prefix + "x", prefix + "y", prefix + "z").acquireAsync());
+        awaitWaiters(prefix + "x", 1);
+        kept.add(first.lock(prefix + "y").tryAcquire(Duration.ZERO, owned));
+        held.release();
+        int passes = 0;
+        for (int tries = 0; tries < 3; tries++) {
+            Optional<LockGrant> grant = first.lock(prefix + "x").tryAcquire(Duration.ZERO, owned);
+            grant.ifPresent(LockGrant::release);
+            passes += grant.isPresent() ? 1 : 0;
+        }
+        compareDigests();
+        return "passes " + passes + " of 3 times";
     }
 
     private String upgradeWithoutItsReadHold() {

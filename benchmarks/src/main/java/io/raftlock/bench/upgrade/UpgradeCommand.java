@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import java.util.concurrent.Callable;
 public final class UpgradeCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int ROUNDS_PER_LEADER = 500;
+    private static final String PENDING = "upgrade pending";
 
     @Option(names = "--node-jar", required = true, hidden = true)
     private Path nodeJar = Path.of("");
@@ -49,6 +51,13 @@ public final class UpgradeCommand implements Callable<Integer> {
     private Path folder =
             Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
                     .resolveSibling("upgrade-" + ProcessHandle.current().pid());
+
+    @Option(
+            names = "--hold-format",
+            paramLabel = "FORMAT",
+            description =
+                    "hold that commit's log format: upgrade, roll back, upgrade again and finalize")
+    private int heldFormat;
 
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
@@ -88,17 +97,28 @@ public final class UpgradeCommand implements Callable<Integer> {
             RaftLockClient.Builder clients = clients(cluster, durable);
             try (HeldState held = new HeldState(clients);
                     MixedLoad load = new MixedLoad(clients)) {
-                new Upgrade(cluster, clients, held, load, folder).run(old, current);
+                new Upgrade(cluster, clients, held, load, folder).run(old, current, heldFormat);
             }
             durable.ifPresent(state -> state.verify(cluster));
             lastToken = nextToken(clients);
         }
-        for (String backup :
-                OldRelease.HAS_ONLY_MUTEXES ? List.of("after") : List.of("before", "after")) {
+        List<String> backups =
+                new ArrayList<>(
+                        OldRelease.HAS_ONLY_MUTEXES
+                                ? List.of("after")
+                                : List.of("before", "after"));
+        if (heldFormat != 0) {
+            backups.add("held");
+        }
+        for (String backup : backups) {
             try (MixedCluster cluster =
                     new MixedCluster(folder.resolve("restored-" + backup), current)) {
+                boolean isHeld = backup.equals("held");
+                if (isHeld) {
+                    cluster.holdFormat(heldFormat);
+                }
                 cluster.command(current, "restore", backupFile(folder, backup));
-                cluster.startAll(current);
+                cluster.startAll(isHeld ? old : current);
                 durable.ifPresent(state -> state.verify(cluster));
                 FencingToken token = nextToken(clients(cluster, durable));
                 Expect.that(token.compareTo(lastToken) > 0, "tokens rise after a restore");
@@ -142,12 +162,17 @@ public final class UpgradeCommand implements Callable<Integer> {
             MixedLoad load,
             Path folder) {
 
-        void run(Distribution old, Distribution current) throws InterruptedException {
+        void run(Distribution old, Distribution current, int heldFormat)
+                throws InterruptedException {
             if (OldRelease.HAS_ONLY_MUTEXES) {
                 lead(0, cluster.awaitLeader(), current);
             } else {
                 lead(0, "n1", old);
                 cluster.command(old, "backup", backupFile(folder, "before"));
+            }
+            if (heldFormat != 0) {
+                cluster.holdFormat(heldFormat);
+                upgradeAndRollBack(old, current);
             }
             int upgraded = 0;
             for (String id : MixedCluster.IDS) {
@@ -156,6 +181,9 @@ public final class UpgradeCommand implements Callable<Integer> {
                 for (String leader : MixedCluster.IDS) {
                     lead(upgraded, leader, current);
                 }
+            }
+            if (heldFormat != 0) {
+                finalizeUpgrade(current);
             }
             cluster.command(current, "backup", backupFile(folder, "after"));
             // From a snapshot and a log in the new format.
@@ -170,6 +198,25 @@ public final class UpgradeCommand implements Callable<Integer> {
                     cluster.awaitEqualDigests());
         }
 
+        private void upgradeAndRollBack(Distribution old, Distribution current)
+                throws InterruptedException {
+            MixedCluster.IDS.forEach(id -> cluster.restart(id, current));
+            lead(3, "n2", current);
+            cluster.command(current, "backup", backupFile(folder, "held"));
+            System.out.println("rolling back");
+            MixedCluster.IDS.forEach(id -> cluster.restart(id, old));
+            lead(0, "n3", old);
+        }
+
+        private void finalizeUpgrade(Distribution current) throws InterruptedException {
+            Expect.that(
+                    cluster.command(current, "status").contains(PENDING), "the upgrade is pending");
+            System.out.println(cluster.command(current, "finalize-upgrade").strip());
+            Expect.that(
+                    !cluster.command(current, "status").contains(PENDING), "the upgrade is final");
+            lead(3, "n1", current);
+        }
+
         private void lead(int upgraded, String leader, Distribution commands)
                 throws InterruptedException {
             cluster.makeLeader(leader, commands);
@@ -178,7 +225,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             print(
                     "%d of 3 upgraded, %s leads".formatted(upgraded, leader),
                     load.paused(cluster::awaitEqualDigests));
-            String prefix = "probe/" + upgraded + "/" + leader + "/";
+            String prefix = "probe/" + rounds + "/" + leader + "/";
             try (Probes probes = new Probes(cluster, clients, prefix)) {
                 System.out.println("  " + String.join("; ", load.paused(probes::run)));
             }

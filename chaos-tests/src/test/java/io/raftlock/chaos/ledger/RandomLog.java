@@ -49,7 +49,7 @@ public final class RandomLog {
         int upgrade = random.nextInt(3) == 0 ? random.nextInt(ENTRIES) : 0;
         for (int i = 0; i < ENTRIES; i++) {
             if (i == upgrade) {
-                log.append(new Command.RaiseFormat(Snapshot.LIFETIMES_FORMAT));
+                log.append(new Command.RaiseFormat(Snapshot.NESTING_FORMAT));
             }
             sessions.removeIf(session -> log.state().lastCommand(session).isEmpty());
             while (sessions.size() < 3) {

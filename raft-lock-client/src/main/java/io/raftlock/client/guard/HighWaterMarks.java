@@ -5,12 +5,11 @@ import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -29,11 +28,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>The marks are lost when the process exits. Where several processes serve the requests, or the
  * data outlives them, guard the data in its database.
  *
- * <p>The number of marks is limited. When there are too many, the lowest is forgotten, and from
- * then on tokens below it are rejected for all unknown names. That never lets a stale token pass,
- * and affects a current holder only if that many locks were granted after its own. That holder must
- * then acquire the lock again. Use one instance per cluster, because tokens of different clusters
- * cannot be compared.
+ * <p>The number of marks is limited. When there are too many, the one that was used longest ago is
+ * forgotten, and from then on tokens below it are rejected for all unknown names. That never lets a
+ * stale token pass, and affects a current holder only if that many other locks were used since it
+ * last presented a token. That holder must then acquire the lock from the cluster again: a cached
+ * lock has to be given back first, by using it once with a {@code cacheFor} of zero. Use one
+ * instance per cluster, because tokens of different clusters cannot be compared.
  */
 public final class HighWaterMarks {
     private static final int DEFAULT_LIMIT = 100_000;
@@ -41,8 +41,8 @@ public final class HighWaterMarks {
     private final int limit;
     private final Map<String, Mark> marks = new HashMap<>();
 
-    /** Marks that no call is using, the lowest first. */
-    private final NavigableSet<Mark> idle = new TreeSet<>(Mark.LOWEST_FIRST);
+    /** Marks that are kept between calls, the one that accepted a token longest ago first. */
+    private final Set<Mark> kept = new LinkedHashSet<>();
 
     private long highestForgotten;
 
@@ -81,6 +81,7 @@ public final class HighWaterMarks {
      * @throws StaleTokenException if a higher token has been presented; the task does not run
      */
     public void run(String lockName, FencingToken token, Runnable task) {
+        Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
         Mark mark = enter(new LockName(lockName).value());
         mark.lock.lock();
@@ -88,8 +89,9 @@ public final class HighWaterMarks {
             mark.raise(token);
             task.run();
         } finally {
+            boolean wasAccepted = mark.highest == token.value();
             mark.lock.unlock();
-            leave(mark);
+            leave(mark, wasAccepted);
         }
     }
 
@@ -102,6 +104,7 @@ public final class HighWaterMarks {
      */
     public <T extends @Nullable Object> T call(
             String lockName, FencingToken token, Callable<T> task) throws Exception {
+        Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
         Mark mark = enter(new LockName(lockName).value());
         mark.lock.lock();
@@ -109,29 +112,37 @@ public final class HighWaterMarks {
             mark.raise(token);
             return task.call();
         } finally {
+            boolean wasAccepted = mark.highest == token.value();
             mark.lock.unlock();
-            leave(mark);
+            leave(mark, wasAccepted);
         }
     }
 
     private synchronized Mark enter(String lockName) {
         Mark mark = marks.computeIfAbsent(lockName, name -> new Mark(name, highestForgotten));
-        if (mark.users == 0) {
-            idle.remove(mark);
-        }
+
         mark.users++;
         return mark;
     }
 
-    private synchronized void leave(Mark mark) {
+    private synchronized void leave(Mark mark, boolean wasAccepted) {
         mark.users--;
-        if (mark.users == 0) {
-            idle.add(mark);
+        if (wasAccepted) {
+            kept.remove(mark);
+            kept.add(mark);
         }
-        while (idle.size() > limit) {
-            Mark lowest = idle.pollFirst();
-            marks.remove(lowest.lockName);
-            highestForgotten = Math.max(highestForgotten, lowest.highest);
+        forgetIfUnused(mark);
+        if (kept.size() > limit) {
+            Mark oldest = kept.iterator().next();
+            kept.remove(oldest);
+            forgetIfUnused(oldest);
+        }
+    }
+
+    private void forgetIfUnused(Mark mark) {
+        if (mark.users == 0 && !kept.contains(mark)) {
+            marks.remove(mark.lockName);
+            highestForgotten = Math.max(highestForgotten, mark.highest);
         }
     }
 
@@ -142,9 +153,6 @@ public final class HighWaterMarks {
 
     /** The mark of one lock. */
     private static final class Mark {
-        static final Comparator<Mark> LOWEST_FIRST =
-                Comparator.<Mark>comparingLong(mark -> mark.highest)
-                        .thenComparing(mark -> mark.lockName);
 
         final String lockName;
 
@@ -154,7 +162,7 @@ public final class HighWaterMarks {
         /** Calls that use this mark, guarded by the monitor of all marks. */
         int users;
 
-        /** Does not change while nobody uses the mark, so that its place among the idle stays. */
+        /** Does not change while nobody uses the mark. */
         private long highest;
 
         Mark(String lockName, long highest) {

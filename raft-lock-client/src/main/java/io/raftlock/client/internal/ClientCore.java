@@ -1,12 +1,14 @@
 package io.raftlock.client.internal;
 
 import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientSettings;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.calls.AcquireRouter;
 import io.raftlock.client.internal.calls.Calls;
 import io.raftlock.client.internal.calls.Queries;
+import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.link.Endpoints;
 import io.raftlock.client.internal.locks.Elections;
 import io.raftlock.client.internal.locks.Locks;
@@ -17,24 +19,33 @@ public record ClientCore(
     public static ClientCore create(ClientSettings settings, Platform platform) {
         String name =
                 settings.clientName().isEmpty() ? platform.threadName() : settings.clientName();
+        SupervisedLoop loop = new SupervisedLoop(platform.loop());
         ClientContext context =
                 new ClientContext(
                         settings,
                         platform,
+                        loop,
                         new Callbacks(
-                                platform.loop(),
+                                loop,
                                 platform.threadName() + "-callback",
                                 settings.callbackExecutor()),
                         settings.metrics().apply(name),
                         new Endpoints(settings.endpoints(), platform.random()));
         AcquireRouter router = new AcquireRouter(context);
-        Calls calls = Calls.of(context, router);
-        Elections elections = new Elections(context, router.keeper());
+        WatchedHolds watched = new WatchedHolds(loop, context.callbacks());
+        Calls calls = Calls.of(context, router, watched);
+        Elections elections = new Elections(context, router);
+        loop.start(
+                () -> {
+                    context.callbacks().handOverGathered();
+                    router.restart();
+                });
+        loop.watch(watched);
         return new ClientCore(
                 name,
                 new Locks(calls, elections),
                 calls.queries(),
                 router,
-                new Shutdown(context, router, elections));
+                new Shutdown(context, router, elections, watched));
     }
 }

@@ -1,12 +1,14 @@
 package io.raftlock.client.internal;
 
 import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.calls.AcquireRouter;
+import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.locks.Elections;
-import io.raftlock.client.internal.session.AsyncReleases;
 
 import java.time.Duration;
 import java.util.Queue;
@@ -32,16 +34,25 @@ public final class Shutdown {
     /** Between two checks of what is waited for. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final Loop loop;
+    /** For log lines that are still queued: the process may be about to exit. */
+    private static final long LOG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final SupervisedLoop loop;
     private final ClientContext context;
     private final AcquireRouter router;
     private final Elections elections;
+    private final WatchedHolds watched;
     private final AtomicBoolean hasBegun = new AtomicBoolean();
 
     /** Of the threads that wait for the holders. */
     private final Queue<CallPromise<Boolean>> waiting = new ConcurrentLinkedQueue<>();
 
-    Shutdown(ClientContext context, AcquireRouter router, Elections elections) {
+    Shutdown(
+            ClientContext context,
+            AcquireRouter router,
+            Elections elections,
+            WatchedHolds watched) {
+        this.watched = watched;
         this.loop = context.loop();
         this.context = context;
         this.router = router;
@@ -62,7 +73,7 @@ public final class Shutdown {
         try {
             loop.execute(router::drain);
             boolean unused = elections.close();
-            loop.execute(() -> poll(router::isIdle, idle));
+            start(idle, () -> poll(router::isIdle, idle));
         } catch (RejectedExecutionException closed) {
             return;
         }
@@ -70,6 +81,11 @@ public final class Shutdown {
             idle.awaitInterruptibly(loop, deadline);
         }
         boolean unused = idle.giveUp();
+    }
+
+    /** Starts a wait, which is over if the client fails: it then has nothing left. */
+    private void start(CallPromise<Boolean> wait, Runnable step) {
+        loop.submit(wait, cause -> wait.complete(true), step);
     }
 
     /** Checks the condition until it holds or the promise is given up. Loop thread. */
@@ -87,9 +103,14 @@ public final class Shutdown {
      */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
-        AsyncReleases releases = router.keeper().asyncReleases();
-        loop.execute(
-                () -> poll(() -> router.settleReservations() && releases.isEmpty(), confirmed));
+        start(
+                confirmed,
+                () ->
+                        poll(
+                                () ->
+                                        router.settleReservations()
+                                                && router.keeper().asyncReleases().isEmpty(),
+                                confirmed));
         if (!loop.inLoop()) {
             confirmed.await(loop, deadline);
         }
@@ -114,14 +135,16 @@ public final class Shutdown {
             if (!loop.inLoop()) {
                 closed.await(loop, deadline);
             }
-            loop.execute(router.keeper()::shutDown);
+            loop.execute(() -> router.keeper().shutDown());
         } catch (RejectedExecutionException stopped) {
             throw new IllegalStateException("the client's thread has already ended", stopped);
         } finally {
+            loop.unwatch(watched);
             loop.shutDown();
             context.platform().releaseResources().run();
             context.metrics().close();
             context.callbacks().shutDown();
+            ClientLog.flush(Math.min(LOG_NANOS, deadline - loop.nanoTime()));
         }
     }
 }

@@ -110,7 +110,7 @@ class HighWaterMarksTest {
     }
 
     @Test
-    void theLowestMarkIsForgottenFirstAndNothingBelowItPassesForUnknownLocks() {
+    void theOldestMarkIsForgottenFirstAndNothingBelowItPassesForUnknownLocks() {
         check("a", 10);
         check("b", 20);
         check("c", 30);
@@ -148,5 +148,13 @@ class HighWaterMarksTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new HighWaterMarks(0));
         assertThat(passes("a", 0)).isTrue();
         assertThatIllegalArgumentException().isThrownBy(() -> check("", 1));
+    }
+
+    @Test
+    void aCachedLockThatIsInUseKeepsItsMarkAlthoughItsTokensAreOld() {
+        for (int use = 1; use <= 10; use++) {
+            assertThat(passes("cached", use)).isTrue();
+            check("other/" + use, 1_000 + use);
+        }
     }
 }

@@ -63,7 +63,7 @@ final class Acquisition {
     }
 
     CompletableFuture<ObjectNode> run(long waitMillis) {
-        gateway.watch(session, this::pushed, waited);
+        gateway.watch(session, number.value(), this::pushed, waited);
         Future<?> limit = gateway.schedule(() -> waited.complete(false), waitMillis);
         call.abandoned().thenRun(() -> waited.complete(false));
         return acquire(waitMillis > 0 || keepsPlace)
@@ -108,19 +108,20 @@ final class Acquisition {
 
     /** Returns the keep-alive that tells how the acquire was settled; empty if it was not. */
     private CompletableFuture<Optional<Response.KeptAlive>> settleOrPause(boolean isGranted) {
-        if (!call.abandoned().isDone() && (isGranted || !keepsPlace)) {
-            return settled(isGranted);
+        if (isGranted && !call.abandoned().isDone()) {
+            return settled(true);
         }
-        // The time for a repeat runs from this keep-alive.
+        // Finds a grant whose push is late. The time for a repeat also runs from here.
         return keepAlive()
                 .thenCompose(
                         alive -> {
                             boolean isHeld = !alive.grants().isEmpty();
                             if (!gateway.leaderExpiresAcquires()
                                     || alive.gone().contains(number.value())
-                                    || (isHeld && !call.abandoned().isDone())) {
+                                    || ((isHeld || !keepsPlace) && !call.abandoned().isDone())) {
                                 return settled(isHeld);
                             }
+                            gateway.callerLeft(call.caller(), session, number.value());
                             return CompletableFuture.completedFuture(Optional.empty());
                         });
     }
@@ -161,9 +162,7 @@ final class Acquisition {
         waited.complete(false);
     }
 
-    /**
-     * Pushes go to the node that attached last. Polls make up for that, and keep the session alive.
-     */
+    /** Polls make up for pushes that were lost with a link, and keep the session alive. */
     private void pollLater() {
         gateway.schedule(
                 this::poll,

@@ -48,7 +48,7 @@ public final class ApiListener implements AutoCloseable {
         connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
         int links = Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
         // The links of all members together leave the leader room for other clients.
-        Gateway gateway = new Gateway(loop, new Links(node.gateway(), connector, links));
+        Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, links));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Waiters leave room for the releases that they wait for.
         endpoints.addAll(new LockEndpoints(gateway, most - most / 4).all());

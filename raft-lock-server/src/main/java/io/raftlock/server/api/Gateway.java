@@ -1,19 +1,18 @@
 package io.raftlock.server.api;
 
-import io.netty.channel.EventLoop;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.gateway.GatewayPlatform;
 import io.raftlock.server.gateway.Link;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -36,14 +35,14 @@ final class Gateway {
     /** Leaders that speak this version of the protocol cancel uncollected acquires. */
     private static final int EXPIRY_VERSION = 3;
 
-    private final EventLoop loop;
+    private final GatewayPlatform platform;
     private final Links links;
-    private final Map<SessionSecret, Set<Consumer<Response>>> watchers = new HashMap<>();
+    private final Map<SessionSecret, Map<Consumer<Response>, Long>> watchers = new HashMap<>();
 
     private int leaderVersion;
 
-    Gateway(EventLoop loop, Links links) {
-        this.loop = loop;
+    Gateway(GatewayPlatform platform, Links links) {
+        this.platform = platform;
         this.links = links;
     }
 
@@ -70,10 +69,14 @@ final class Gateway {
     }
 
     /** Passes on those pushes of the session that reach this node, until the future completes. */
-    void watch(SessionKey session, Consumer<Response> watcher, CompletableFuture<?> until) {
-        Set<Consumer<Response>> all =
-                watchers.computeIfAbsent(session.secret(), none -> new HashSet<>());
-        all.add(watcher);
+    void watch(
+            SessionKey session,
+            long number,
+            Consumer<Response> watcher,
+            CompletableFuture<?> until) {
+        Map<Consumer<Response>, Long> all =
+                watchers.computeIfAbsent(session.secret(), none -> new LinkedHashMap<>());
+        all.put(watcher, number);
         until.whenComplete(
                 (result, failure) -> {
                     all.remove(watcher);
@@ -83,9 +86,26 @@ final class Gateway {
                 });
     }
 
+    /** Tells the leader that the caller has left, unless a repeat of the acquire waits here. */
+    void callerLeft(HttpCaller caller, SessionKey session, long number) {
+        if (!watchers.getOrDefault(session.secret(), Map.of()).containsValue(number)) {
+            // Only a hint: without it, the acquire ends with its grace period.
+            CompletableFuture<Response> unused =
+                    ask(caller, session, new Request.CallerLeft(session.id(), number));
+        }
+    }
+
+    /**
+     * Whether a wait of this session can keep a link, without which it would hear of its grant
+     * late.
+     */
+    boolean hasRoomToWait(SessionKey session) {
+        return watchers.containsKey(session.secret()) || watchers.size() < links.mostWaiting();
+    }
+
     private Consumer<Response> toWatchers(SessionSecret session) {
         return push ->
-                List.copyOf(watchers.getOrDefault(session, Set.of()))
+                List.copyOf(watchers.getOrDefault(session, Map.of()).keySet())
                         .forEach(each -> each.accept(push));
     }
 
@@ -95,7 +115,7 @@ final class Gateway {
     }
 
     Future<?> schedule(Runnable task, long delayMillis) {
-        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        return platform.schedule(task, delayMillis);
     }
 
     /** The attempts at one request. */
@@ -104,7 +124,7 @@ final class Gateway {
         private final @Nullable SessionSecret secret;
         private final @Nullable SessionKey session;
         private final Request request;
-        private final long beganNanos = System.nanoTime();
+        private final long beganNanos = platform.nanoTime();
         private final CompletableFuture<Response> result = new CompletableFuture<>();
         private boolean mayBeDone;
         private long retryMillis = FIRST_RETRY_MILLIS;
@@ -126,11 +146,11 @@ final class Gateway {
         }
 
         private void attempt() {
-            if (loop.isShuttingDown()) {
+            if (platform.isStopping()) {
                 return;
             }
             try {
-                Link link = links.get(caller, secret);
+                Link link = links.get(caller, secret, watchers::containsKey);
                 link.welcome().thenAccept(answer -> welcomed(link, answer));
             } catch (RuntimeException failure) {
                 failed(ApiError.of(failure));
@@ -220,7 +240,7 @@ final class Gateway {
         /** The attempt says nothing about earlier ones. */
         private void failed(ApiError error) {
             boolean mayPass = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
-            if (mayPass && System.nanoTime() - beganNanos < PATIENCE_NANOS) {
+            if (mayPass && platform.nanoTime() - beganNanos < PATIENCE_NANOS) {
                 schedule(this::attempt, retryMillis);
                 retryMillis = Math.min(LONGEST_RETRY_MILLIS, retryMillis + retryMillis / 4);
             } else {

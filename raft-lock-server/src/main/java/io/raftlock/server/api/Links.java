@@ -2,8 +2,8 @@ package io.raftlock.server.api;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.gateway.GatewayPlatform;
 import io.raftlock.server.gateway.Link;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.wire.FileDescriptors;
@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The open links to the leader. Only a cache: any of them can be closed at any time. Owned by the
@@ -23,7 +25,7 @@ final class Links {
     private record Key(HttpCaller caller, @Nullable SessionSecret session) {}
 
     private final GatewayNode node;
-    private final Connector connector;
+    private final GatewayPlatform platform;
     private final int most;
 
     /** The one that was used longest ago comes first. */
@@ -31,9 +33,9 @@ final class Links {
 
     private String leaderId = "";
 
-    Links(GatewayNode node, Connector connector, int most) {
+    Links(GatewayNode node, GatewayPlatform platform, int most) {
         this.node = node;
-        this.connector = connector;
+        this.platform = platform;
         this.most = most;
     }
 
@@ -42,7 +44,10 @@ final class Links {
      *
      * @throws ApiError if there can be none now
      */
-    Link get(HttpCaller caller, @Nullable SessionSecret session) {
+    Link get(
+            HttpCaller caller,
+            @Nullable SessionSecret session,
+            Predicate<SessionSecret> isWaiting) {
         Leadership leadership = node.leadership();
         if (!leadership.leaderId().equals(leaderId)) {
             leaderId = leadership.leaderId();
@@ -55,9 +60,8 @@ final class Links {
         }
         if (links.size() >= most
                 || (!leadership.leading() && !FileDescriptors.Use.CLIENT.tryTake())) {
-            links.values().stream()
-                    .filter(Link::isIdle)
-                    .findFirst()
+            oldestIdle(isWaiting.negate())
+                    .or(() -> oldestIdle(any -> true))
                     .orElseThrow(
                             () ->
                                     new ApiError(
@@ -68,13 +72,29 @@ final class Links {
         if (!caller.certificateName().isEmpty() && !leadership.leading()) {
             throw certificateAtFollower();
         }
-        Link link = connector.toLeader(leadership, caller);
+        Link link = platform.toLeader(leadership, caller);
         if (link == null) {
             throw noLeader();
         }
         links.put(key, link);
         link.onClose(() -> links.remove(key, link));
         return link;
+    }
+
+    private Optional<Link> oldestIdle(Predicate<SessionSecret> ofSession) {
+        return links.entrySet().stream()
+                .filter(
+                        each ->
+                                each.getKey().session() == null
+                                        || ofSession.test(each.getKey().session()))
+                .map(Map.Entry::getValue)
+                .filter(Link::isIdle)
+                .findFirst();
+    }
+
+    /** Returns how many sessions may wait. They leave links for the releases that they wait for. */
+    int mostWaiting() {
+        return most - most / 4;
     }
 
     private ApiError certificateAtFollower() {

@@ -74,7 +74,7 @@ final class LockEndpoints {
         if (waitMillis == 0) {
             return acquisition.run(0);
         }
-        if (waiting >= maxWaiting) {
+        if (waiting >= maxWaiting || !gateway.hasRoomToWait(session)) {
             throw new ApiError(
                     ErrorCode.BUSY,
                     "%d acquires are waiting at this node, which is its limit: try again, or use another node"

@@ -9,6 +9,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.wire.HttpNumbers;
 
 import java.security.SecureRandom;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
 /** Opens sessions, keeps them alive and closes them. */
 final class SessionEndpoints {
     private static final long DEFAULT_TTL_MILLIS = 30_000;
-    private static final int MAX_HOLDS = 500;
+
     private static final Pattern SECRET = Pattern.compile("[0-9a-f]{32}");
 
     private final Gateway gateway;
@@ -80,7 +81,7 @@ final class SessionEndpoints {
     }
 
     private CompletableFuture<ObjectNode> keepAlive(Call call) {
-        List<String> texts = call.fields().texts("holds", MAX_HOLDS);
+        List<String> texts = call.fields().texts("holds", HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE);
         List<HoldKey> holds = texts.stream().map(HoldKey::parse).toList();
         SessionKey session = call.fields().session();
         if (texts.stream().mapToInt(String::length).sum() <= LargeBodies.THRESHOLD_BYTES) {

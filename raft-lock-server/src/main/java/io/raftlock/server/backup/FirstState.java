@@ -71,19 +71,24 @@ public final class FirstState {
      * @param index of the log at which the state stands
      */
     public static Snapshot of(Snapshot copy, long epochBase, long index, Membership members) {
-        return of(copy, epochBase, index, members, graceMillis(copy));
+        return of(copy, epochBase, index, Formats.NEWEST, members, graceMillis(copy));
     }
 
     /** Returns the state with a grace period that may be longer than the default. */
     static Snapshot of(
-            Snapshot copy, long epochBase, long index, Membership members, long graceMillis) {
+            Snapshot copy,
+            long epochBase,
+            long index,
+            int format,
+            Membership members,
+            long graceMillis) {
         Survivors survivors = new Survivors(copy);
         return new Snapshot(
                 index,
                 0,
                 epochBase,
                 graceMillis,
-                Formats.NEWEST,
+                format,
                 members,
                 copy.users(),
                 copy.quotas(),

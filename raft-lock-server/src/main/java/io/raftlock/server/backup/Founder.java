@@ -1,5 +1,6 @@
 package io.raftlock.server.backup;
 
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.MemberRecord;
@@ -28,8 +29,10 @@ import java.util.Optional;
 public final class Founder implements AutoCloseable {
     private final ServerConfig config;
     private final OfflineDirectory directory;
+    private final int formatLimit;
 
-    private Founder(ServerConfig config, OfflineDirectory directory) {
+    private Founder(ServerConfig config, int formatLimit, OfflineDirectory directory) {
+        this.formatLimit = formatLimit;
         this.config = config;
         this.directory = directory;
     }
@@ -40,9 +43,17 @@ public final class Founder implements AutoCloseable {
      * @throws NodeStartException if the node runs, or the directory is not its own
      */
     public static Founder open(ServerConfig config) throws NodeStartException {
+        return open(NodeConfig.of(config));
+    }
+
+    /** The same for a node that may hold the log format. */
+    public static Founder open(NodeConfig node) throws NodeStartException {
+        ServerConfig config = node.server();
         Engine.prepareStorage(config.dataDir());
         return new Founder(
-                config, OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
+                config,
+                node.formatLimit(),
+                OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
     /** Whether {@link #found} had been interrupted before, and was finished by {@link #open}. */
@@ -91,6 +102,7 @@ public final class Founder implements AutoCloseable {
                         copy,
                         epochBase,
                         FirstFiles.INDEX,
+                        Math.max(copy.format(), formatLimit),
                         membership(founding.disk()),
                         graceMillis);
         return directory.replace(

@@ -26,6 +26,7 @@ record ConfigFile(
         @Nullable TlsEntry tls,
         @Nullable String insecure,
         @Nullable String bootstrap,
+        @Nullable String holdFormat,
         @Nullable String logLevel) {
 
     record MemberEntry(@Nullable String id, @Nullable String raft, @Nullable String client) {}

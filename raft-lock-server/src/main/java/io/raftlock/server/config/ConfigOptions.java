@@ -74,6 +74,7 @@ public final class ConfigOptions {
                 tls(),
                 value("insecure"),
                 value(NodeConfig.BOOTSTRAP),
+                value(NodeConfig.HOLD_FORMAT),
                 // The program has its own logging.
                 null);
     }

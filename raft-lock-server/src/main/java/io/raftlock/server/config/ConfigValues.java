@@ -61,7 +61,12 @@ final class ConfigValues {
                         tls == null ? null : tls.requireExtendedKeyUsage(),
                         ConfigValues::truth,
                         true),
-                redis(found));
+                redis(found),
+                optional(
+                        NodeConfig.HOLD_FORMAT,
+                        found.holdFormat(),
+                        ConfigValues::number,
+                        NodeConfig.NOT_HELD));
     }
 
     private RedisConfig redis(ConfigFile found) {

@@ -1,5 +1,7 @@
 package io.raftlock.server.config;
 
+import io.raftlock.server.format.Formats;
+
 import java.util.Optional;
 
 /**
@@ -10,7 +12,12 @@ import java.util.Optional;
 public final class NodeConfig {
     static final String STATE_MIB = "limits.state-mib";
     static final String BOOTSTRAP = "bootstrap";
+    static final String HOLD_FORMAT = "hold-format";
+    static final int NOT_HELD = Integer.MAX_VALUE;
     static final String EXTENDED_KEY_USAGE = "tls.require-extended-key-usage";
+
+    /** A restore cannot write an older one. */
+    private static final int OLDEST_HELD_FORMAT = 6;
 
     private static final int MAX_STATE_MIB = 1 << 20;
 
@@ -19,13 +26,22 @@ public final class NodeConfig {
     private final boolean mayBootstrap;
     private final boolean requiresExtendedKeyUsage;
     private final RedisConfig redis;
+    private final int heldFormat;
 
     NodeConfig(
             ServerConfig server,
             int stateMib,
             boolean mayBootstrap,
             boolean requiresExtendedKeyUsage,
-            RedisConfig redis) {
+            RedisConfig redis,
+            int heldFormat) {
+        if (heldFormat != NOT_HELD
+                && (heldFormat < OLDEST_HELD_FORMAT || heldFormat > Formats.NEWEST)) {
+            throw new ConfigException(
+                    HOLD_FORMAT,
+                    "found %d, expected the log format of the previous release, from %d to %d"
+                            .formatted(heldFormat, OLDEST_HELD_FORMAT, Formats.NEWEST));
+        }
         if (stateMib < 0 || stateMib > MAX_STATE_MIB) {
             throw new ConfigException(
                     STATE_MIB,
@@ -34,6 +50,7 @@ public final class NodeConfig {
         redis.address().ifPresent(address -> server.requireOwnPort(RedisConfig.ADDRESS, address));
         this.server = server;
         this.redis = redis;
+        this.heldFormat = heldFormat;
         this.stateMib = stateMib;
         this.mayBootstrap = mayBootstrap;
         this.requiresExtendedKeyUsage = requiresExtendedKeyUsage;
@@ -41,7 +58,7 @@ public final class NodeConfig {
 
     /** Returns the given configuration, with the defaults for all other settings. */
     public static NodeConfig of(ServerConfig server) {
-        return new NodeConfig(server, 0, true, true, RedisConfig.DEFAULT);
+        return new NodeConfig(server, 0, true, true, RedisConfig.DEFAULT, NOT_HELD);
     }
 
     /** Returns the node's identity, addresses, members and limits. */
@@ -65,6 +82,11 @@ public final class NodeConfig {
      */
     public boolean requiresExtendedKeyUsage() {
         return requiresExtendedKeyUsage;
+    }
+
+    /** Returns the log format above which only an operator may raise the cluster. */
+    public int formatLimit() {
+        return Math.min(heldFormat, Formats.NEWEST);
     }
 
     public RedisConfig redis() {
@@ -91,6 +113,7 @@ public final class NodeConfig {
     ServerConfig serverAlone() {
         requireDefault(STATE_MIB, stateMib == 0);
         requireDefault(BOOTSTRAP, mayBootstrap);
+        requireDefault(HOLD_FORMAT, heldFormat == NOT_HELD);
         requireDefault(EXTENDED_KEY_USAGE, requiresExtendedKeyUsage);
         requireDefault(RedisConfig.ADDRESS, redis.address().isEmpty());
         requireDefault(RedisConfig.MAX_TTL, redis.maxTtl().equals(RedisConfig.DEFAULT.maxTtl()));

@@ -8,6 +8,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
+import io.raftlock.connection.Connection;
+import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.tls.TlsLinks;
@@ -20,12 +23,16 @@ import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Opens links to the leader. They never show the node's certificate: a caller has only its own
  * rights. Owned by the gateway's thread.
  */
-public final class Connector {
+public final class Connector implements GatewayPlatform {
     private static final int CONNECT_MILLIS = 1_000;
 
     private final EventLoop loop;
@@ -65,7 +72,27 @@ public final class Connector {
         }
     }
 
-    /** Opens a link to the leader, or returns null if there is none or its address is unknown. */
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delayMillis) {
+        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean isStopping() {
+        return loop.isShuttingDown();
+    }
+
+    @Override
+    public InternalLimits limits() {
+        return InternalLimits.STANDARD;
+    }
+
+    @Override
     public @Nullable Link toLeader(Leadership leadership, GatewayCaller caller) {
         if (leadership.leading()) {
             return toThisNode(caller);
@@ -83,20 +110,30 @@ public final class Connector {
                         .channel(LocalChannel.class)
                         .localAddress(from)
                         .remoteAddress(ownPort);
-        Link link = new Link(loop, caller.login(), own, channel -> {});
+        Link link = link(caller, own, channel -> {});
         link.onClose(() -> callers.remove(from));
         return link;
     }
 
     private Link to(HostPort leader, GatewayCaller caller) {
-        return new Link(
-                loop,
-                caller.login(),
+        return link(
+                caller,
                 sockets.clone().remoteAddress(leader.unresolved()),
                 channel -> {
                     if (tls != null) {
                         tls.secure(channel.pipeline(), leader.host(), leader.port());
                     }
+                });
+    }
+
+    private Link link(GatewayCaller caller, Bootstrap leader, Consumer<Channel> secure) {
+        return new Link(
+                this,
+                caller.login(),
+                (hello, pushes) -> {
+                    Connection connection = new Connection(loop, hello, pushes);
+                    CompletableFuture<Response> unused = connection.open(leader, secure);
+                    return connection;
                 });
     }
 }

@@ -1,8 +1,5 @@
 package io.raftlock.server.gateway;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import io.raftlock.connection.Connection;
 import io.raftlock.connection.Conversation;
 import io.raftlock.protocol.Login;
@@ -16,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -27,24 +23,28 @@ public final class Link {
     /** During a rolling upgrade, the leader may be older than this node. */
     private static final int OLDEST_VERSION = 2;
 
-    private static final long ANSWER_SECONDS = 3;
-    private static final long IDLE_SECONDS = 15;
+    private static final long ANSWER_MILLIS = 3_000;
+    private static final long IDLE_MILLIS = 15_000;
     private static final Response BROKEN = new Response.Unknown("the leader does not answer");
 
-    private final EventLoop loop;
+    private final GatewayPlatform platform;
     private final Connection connection;
     private final CompletableFuture<Response> welcome;
     private Consumer<Response> pushes = push -> {};
     private @Nullable SessionId attached;
     private @Nullable Future<?> idleTimer;
 
-    /** Starts to connect; see {@link Connection#open}. */
-    Link(EventLoop loop, @Nullable Login login, Bootstrap leader, Consumer<Channel> secure) {
-        this.loop = loop;
+    /** Starts to connect. */
+    public interface Dialer {
+        Connection dial(Request.Hello hello, Consumer<Response> pushes);
+    }
+
+    public Link(GatewayPlatform platform, @Nullable Login login, Dialer dialer) {
+        this.platform = platform;
         Request.Hello hello =
                 new Request.Hello(OLDEST_VERSION, ProtocolLimits.NEWEST_VERSION, login);
-        connection = new Connection(loop, hello, push -> pushes.accept(observe(push)));
-        welcome = await(connection.open(leader, secure));
+        connection = dialer.dial(hello, push -> pushes.accept(observe(push)));
+        welcome = await(connection.greeting());
         onClose(this::stopIdleTimer);
     }
 
@@ -75,8 +75,8 @@ public final class Link {
     /** Closes the link if the answer is late, or if no other request follows for a while. */
     private CompletableFuture<Response> await(CompletableFuture<Response> answer) {
         stopIdleTimer();
-        idleTimer = loop.schedule(this::close, IDLE_SECONDS, TimeUnit.SECONDS);
-        Future<?> limit = loop.schedule(this::close, ANSWER_SECONDS, TimeUnit.SECONDS);
+        idleTimer = platform.schedule(this::close, IDLE_MILLIS);
+        Future<?> limit = platform.schedule(this::close, ANSWER_MILLIS);
         return answer.handle(
                 (response, failure) -> {
                     limit.cancel(false);

@@ -67,6 +67,11 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return extras.get(ExtraTerm.HAND_OFF) != 0;
     }
 
+    /** See {@link ExtraTerm#NESTED_IN}; 0 for none. */
+    long nestedIn() {
+        return extras.get(ExtraTerm.NESTED_IN);
+    }
+
     int permits() {
         return lock.mode().permits();
     }

@@ -64,6 +64,11 @@ public record Grant(
         return handover == null ? null : handover.value();
     }
 
+    /** Returns the client that has set a key, or null for any other hold. */
+    @Nullable String keyOwner() {
+        return handover == null || handover.value() == null ? null : handover.client();
+    }
+
     /** Whether nobody has the lock, and it is kept from others. */
     public boolean isReservation() {
         return claim.isReservation();

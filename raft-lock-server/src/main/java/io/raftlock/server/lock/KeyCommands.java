@@ -52,13 +52,18 @@ final class KeyCommands {
         return transaction.taken().stream().anyMatch(name -> !exists(name));
     }
 
-    /** Makes all changes whose guards agree, or none. */
-    Outcome transact(LogPosition at, Session session, KeyTransaction transaction) {
+    /**
+     * Makes all changes whose guards agree, or none.
+     *
+     * @param passed free locks that it may take although sets wait for them
+     */
+    Outcome transact(
+            LogPosition at, Session session, KeyTransaction transaction, List<LockName> passed) {
         List<LockName> names = transaction.keys();
         long trueTests = 0;
         for (int index = 0; index < transaction.tests().size(); index++) {
             KeyTransaction.Test test = transaction.tests().get(index);
-            trueTests |= isTrue(test, names.get(test.key())) ? 1L << index : 0;
+            trueTests |= isTrue(test, names.get(test.key()), passed) ? 1L << index : 0;
         }
         List<Change> changes = new ArrayList<>(names.size());
         List<LockName> taken = new ArrayList<>(names.size());
@@ -68,7 +73,7 @@ final class KeyCommands {
             // Whatever the guard says, so that a wrong expiry shows at the first attempt.
             Outcome objection = objectionToExpiry(change.action(), change.millis());
             if (objection == null && step.guard().admits(trueTests)) {
-                objection = objectionTo(session, name, change, changes);
+                objection = objectionTo(session, name, change, changes, passed);
                 changes.add(change);
                 if (change.action() == Action.TAKE) {
                     taken.add(name);
@@ -89,10 +94,10 @@ final class KeyCommands {
                 new KeyResult(trueTests, !taken.isEmpty(), describe(transaction, before)));
     }
 
-    private boolean isTrue(KeyTransaction.Test test, LockName name) {
+    private boolean isTrue(KeyTransaction.Test test, LockName name, List<LockName> passed) {
         Grant key = keyOf(name);
         return switch (test.check()) {
-            case EXISTS -> exists(name);
+            case EXISTS -> exists(name) && !passed.contains(name);
             case IS_KEY -> key != null;
             case VALUE_IS -> key != null && test.value().equals(valueOf(key));
             case VALUE_STARTS_WITH -> key != null && valueOf(key).startsWith(test.value());
@@ -145,7 +150,11 @@ final class KeyCommands {
     }
 
     private @Nullable Outcome objectionTo(
-            Session session, LockName name, Change change, List<Change> earlier) {
+            Session session,
+            LockName name,
+            Change change,
+            List<Change> earlier,
+            List<LockName> passed) {
         for (Change other : earlier) {
             if (other.key() == change.key()) {
                 return new Outcome.Refused(ErrorCode.MALFORMED);
@@ -154,7 +163,10 @@ final class KeyCommands {
         Grant key = keyOf(name);
         Outcome notHolder = new Outcome.Refused(ErrorCode.NOT_HOLDER);
         return switch (change.action()) {
-            case TAKE -> exists(name) ? new Outcome.Refused(ErrorCode.NOT_AVAILABLE) : null;
+            case TAKE ->
+                    exists(name) && !passed.contains(name)
+                            ? new Outcome.Refused(ErrorCode.NOT_AVAILABLE)
+                            : null;
             case REPLACE, DELETE, EXPIRE -> key == null ? notHolder : null;
             case PROLONG ->
                     key == null || !key.hasDeadline()

@@ -10,4 +10,7 @@ package io.raftlock.server.lock;
 public record KeyLimits(long maxTtlMillis, boolean allowsNoExpiry) {
     /** Those of a cluster that has never served a key. */
     public static final KeyLimits NONE = new KeyLimits(0, false);
+
+    /** The client name in the sessions of the Redis port. Part of the log format. */
+    public static final String CLIENT_NAME = "redis";
 }

@@ -11,6 +11,7 @@ import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Carries out what clients ask of locks. Owned by the state machine. */
@@ -91,8 +92,15 @@ final class LockCommands {
             case TRANSACT -> {
                 KeyTransaction transaction = ((Request.Transact) request).transaction();
                 endExpired(at, transaction.keys());
-                recalls.recall(transaction.taken(), notices);
-                yield keys.transact(at, session, transaction);
+                List<LockName> taken = transaction.taken();
+                recalls.recall(taken, notices);
+                List<LockName> passed = new ArrayList<>(0);
+                for (LockName name : taken) {
+                    if (passing.passes(at, (Request.Transact) request, name)) {
+                        passed.add(name);
+                    }
+                }
+                yield keys.transact(at, session, transaction, passed);
             }
         };
     }

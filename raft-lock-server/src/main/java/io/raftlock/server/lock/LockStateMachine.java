@@ -68,7 +68,7 @@ public final class LockStateMachine {
         quotas = new Quotas(from.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epoch);
         waits = new Waits(sessions, locks, claims, budget, rules);
-        passing = new SetPassing(sessions, locks, claims, budget, from.deferred());
+        passing = new SetPassing(sessions, locks, claims, budget, rules, from.deferred());
         lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, passing, rules);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
@@ -247,8 +247,13 @@ public final class LockStateMachine {
 
     /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */
     public List<Recall> recalls(SessionId id, long turn) {
+        return recalls(id, turn, SessionRecalls.MAX_TOLD);
+    }
+
+    /** The same with another page size. */
+    public List<Recall> recalls(SessionId id, long turn, int pageSize) {
         Session session = sessions.find(id);
-        return session == null ? List.of() : session.recalls().toTell(turn);
+        return session == null ? List.of() : session.recalls().toTell(turn, pageSize);
     }
 
     /** Returns the spare tokens of a hold that stands; none once it is recalled. */
@@ -379,7 +384,7 @@ public final class LockStateMachine {
 
     /** Returns commands that end holds whose deadline has passed, up to the limit. */
     public List<Command.ExpireHold> overdueHolds(long clockMillis, int limit) {
-        return locks.totals().deadlines().overdue(clockMillis, limit);
+        return locks.overdue(clockMillis, limit);
     }
 
     /** Returns the position of the session's last command, or empty if it is not open. */
@@ -490,6 +495,10 @@ public final class LockStateMachine {
             return new Outcome.Overtaken();
         }
         boolean wasFormat6 = rules.isFormat6();
+        if (!rules.passesSetsByCaller()) {
+            // The records of format 6 mean something else from now on.
+            locks.passes().clear();
+        }
         rules.raise(raise.format());
         if (rules.isFormat6() && !wasFormat6) {
             Format6Migration.run(at, locks, claims, waits);

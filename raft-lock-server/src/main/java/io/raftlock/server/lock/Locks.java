@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The locks that somebody holds or waits for, with their queues. Any other takes no memory. A lock
@@ -24,7 +25,8 @@ import java.util.TreeSet;
 final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
     private final LockChunks inOrder = new LockChunks();
-    private final SetPasses passes = new SetPasses(this);
+    private final SetPasses passes = new SetPasses();
+    private final AwaitedDeadlines awaited = new AwaitedDeadlines();
     private final LockTotals totals;
     private final SemaphoreLimits limits;
     private final Latches latches;
@@ -77,6 +79,16 @@ final class Locks {
     /** See {@link LockChunks#copyAfter}. */
     int copyAfter(long sequence, Lock[] next) {
         return inOrder.copyAfter(sequence, next);
+    }
+
+    /** Returns commands that end overdue holds, first those that somebody waits for. */
+    List<Command.ExpireHold> overdue(long clockMillis, int limit) {
+        return Stream.concat(
+                        awaited.overdue(clockMillis).limit(limit),
+                        totals.deadlines().overdue(clockMillis, limit).stream())
+                .distinct()
+                .limit(limit)
+                .toList();
     }
 
     SetPasses passes() {
@@ -193,11 +205,13 @@ final class Locks {
         byName.put(lock.name(), lock);
         free += lock.isFree() ? 1 : 0;
         trackKeptFree(lock);
+        awaited.changed(lock);
         count(lock, 1);
     }
 
     private void remove(Lock lock) {
         inOrder.remove(lock);
+        awaited.remove(lock.name());
         byName.remove(lock.name());
         free -= lock.isFree() ? 1 : 0;
         count(lock, -1);
@@ -371,6 +385,7 @@ final class Locks {
         byName.put(replacement.name(), replacement);
         free += (replacement.isFree() ? 1 : 0) - (lock.isFree() ? 1 : 0);
         trackKeptFree(replacement);
+        awaited.changed(replacement);
     }
 
     // -- snapshots

@@ -45,6 +45,11 @@ final class Rules {
         return isFormat6();
     }
 
+    /** In format 6, {@link LegacySetPasses} bounds the passes, and Redis clients never pass. */
+    boolean passesSetsByCaller() {
+        return format >= Snapshot.NESTING_FORMAT;
+    }
+
     /** Before format 6, a request for more permits than there are waits and blocks the queue. */
     boolean refusesOversizedRequests() {
         return isFormat6();

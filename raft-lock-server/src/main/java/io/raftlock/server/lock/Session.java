@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -233,6 +234,34 @@ final class Session {
      */
     long blockedAfter(Claim hold) {
         return proxies > 0 ? 0 : hold.number();
+    }
+
+    /** Whether the request's caller is known to hold a lock. */
+    boolean isOfAnyHolder(Claim request) {
+        return request.nestedIn() != 0
+                || !request.lock().terms().inUse().isEmpty()
+                || hasHolds(request);
+    }
+
+    /** Whether the request was made within that hold, directly or through other holds. */
+    boolean isNested(Claim request, Grant hold, WorkBudget.Search search) {
+        Claim inner = request;
+        for (int depth = 0; depth < ProtocolLimits.MAX_LOCKS_IN_SET; depth++) {
+            Claim outer = find(holds, inner.nestedIn());
+            if (outer == null || !search.step()) {
+                return false;
+            }
+            if (outer.owner().equals(hold.claim().owner())) {
+                return true;
+            }
+            inner = outer;
+        }
+        return false;
+    }
+
+    /** Whether a node has opened it for callers of its Redis port. */
+    boolean isOfRedisPort() {
+        return metadata.name().equals(KeyLimits.CLIENT_NAME);
     }
 
     /** Returns a view of the waits with a number above the first, up to the last. */

@@ -1,5 +1,7 @@
 package io.raftlock.server.lock;
 
+import io.raftlock.connection.InternalLimits;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -10,7 +12,7 @@ import java.util.stream.Stream;
 /** The recalls of one session's holds. They are state, so that each leader can repeat them. */
 final class SessionRecalls {
     /** As many fit into the answer to a keep-alive, of those that are open and of the enforced. */
-    static final int MAX_TOLD = 128;
+    static final int MAX_TOLD = InternalLimits.FORCED_RELEASES_KEPT;
 
     private final TreeMap<Long, Recall> open = new TreeMap<>();
 
@@ -67,13 +69,13 @@ final class SessionRecalls {
      *
      * @param turn any number; it chooses among the open ones if they are too many
      */
-    List<Recall> toTell(long turn) {
+    List<Recall> toTell(long turn, long pageSize) {
         if (open.isEmpty() && enforced.isEmpty()) {
             return List.of();
         }
-        long page = Math.floorMod(turn, Math.max(1, (open.size() + MAX_TOLD - 1) / MAX_TOLD));
+        long page = Math.floorMod(turn, Math.max(1, (open.size() + pageSize - 1) / pageSize));
         return Stream.concat(
-                        open.values().stream().skip(page * MAX_TOLD).limit(MAX_TOLD),
+                        open.values().stream().skip(page * pageSize).limit(pageSize),
                         enforced.stream())
                 .toList();
     }

@@ -18,6 +18,11 @@ public final class SessionRequests {
         return find(id).map(session -> session.claim(number));
     }
 
+    /** Returns the recall of a hold that stands. */
+    public Optional<Recall> recall(SessionId id, long number) {
+        return find(id).map(session -> session.recalls().of(number));
+    }
+
     /** Returns the holds and waits of all sessions with this number or a higher one. */
     public List<Claim> claimsFrom(long number) {
         return sessions.all().stream().flatMap(session -> session.claimsFrom(number)).toList();

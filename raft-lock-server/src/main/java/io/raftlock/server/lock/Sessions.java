@@ -21,6 +21,7 @@ final class Sessions {
     private final LinkedHashMap<SessionId, Session> byId = new LinkedHashMap<>();
     private final LinkedHashMap<SessionSecret, Session> bySecret = new LinkedHashMap<>();
     private final TreeMap<Long, Set<Session>> byUser = new TreeMap<>();
+    private final TreeMap<String, Set<Session>> byRedisUser = new TreeMap<>();
     private final BlockedOwners blocked = new BlockedOwners();
     private final ClientUsage clients;
     private final Footprint footprint;
@@ -87,6 +88,11 @@ final class Sessions {
 
     void add(Session session) {
         sorted.put(session.id(), session);
+        if (session.isOfRedisPort()) {
+            byRedisUser
+                    .computeIfAbsent(session.usage().name(), any -> new LinkedHashSet<>())
+                    .add(session);
+        }
         byUser.computeIfAbsent(session.user(), any -> new LinkedHashSet<>()).add(session);
         footprint.add(Footprint.ofSession(session.metadata()));
         session.requests().countIn(footprint);
@@ -101,6 +107,9 @@ final class Sessions {
         byId.remove(session.id());
         bySecret.remove(session.secret());
         sorted.remove(session.id());
+        byRedisUser.computeIfPresent(
+                session.usage().name(),
+                (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
         byUser.computeIfPresent(
                 session.user(), (user, own) -> own.remove(session) && own.isEmpty() ? null : own);
         footprint.add(-Footprint.ofSession(session.metadata()));
@@ -112,6 +121,11 @@ final class Sessions {
     /** Returns a copy of the user's sessions, the oldest first. */
     List<Session> ofUser(long user) {
         return List.copyOf(byUser.getOrDefault(user, Set.of()));
+    }
+
+    /** Returns the sessions that the Redis ports have for this client, the oldest first. */
+    Collection<Session> ofRedisUser(String client) {
+        return byRedisUser.getOrDefault(client, Set.of());
     }
 
     Collection<Session> all() {

@@ -3,13 +3,14 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.SessionId;
 
 /**
- * How a waiting set has been passed; see {@link SetPassing}.
+ * How a waiting set has been passed; see {@link SetRounds}, and {@link LegacySetPasses} for format
+ * 6.
  *
  * @param number of the set's acquire in its session
- * @param roundToken holds with a lower token are older than the current round
- * @param passedLocks a bit for each of the set's locks on which it was passed in this round
- * @param pauseMillis for how long nobody must have passed before another round can begin
- * @param lastPassMillis on the cluster clock
+ * @param roundToken holds with a lower token are older than the current round; 0 during a pause
+ * @param passedLocks a bit for each of the set's locks whose hold admits no further request
+ * @param pauseMillis the length of the latest pause
+ * @param lastPassMillis when the round or the pause began, on the cluster clock
  */
 public record SetPass(
         SessionId session,

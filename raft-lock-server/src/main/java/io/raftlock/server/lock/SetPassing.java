@@ -1,8 +1,12 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.server.lock.WaitWalk.Scope;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,21 +21,34 @@ import java.util.function.Predicate;
  * is first in their queues waits for it, directly or through others. Queues are never reordered.
  *
  * <p>A short search runs whenever a wait begins or a set keeps a lock free. What it misses, and
- * what {@link SetPasses} puts off, is found by a longer one that the leader's stamps repeat.
+ * what {@link SetRounds} puts off, is found by a longer one that the leader's stamps repeat.
  */
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
     private static final long REVIEW_INTERVAL_MILLIS = 250;
+    private static final long SCATTER_FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
     private final Sessions sessions;
     private final Locks locks;
     private final Claims claims;
     private final SetPasses passes;
     private final WorkBudget budget;
+    private final Rules rules;
+    private final SetRounds rounds;
+    private final LegacySetPasses legacy;
     private long reviewMillis;
     private String reviewedUpTo;
 
-    SetPassing(Sessions sessions, Locks locks, Claims claims, WorkBudget budget, Deferred saved) {
+    SetPassing(
+            Sessions sessions,
+            Locks locks,
+            Claims claims,
+            WorkBudget budget,
+            Rules rules,
+            Deferred saved) {
+        this.rules = rules;
+        rounds = new SetRounds(sessions, locks);
+        legacy = new LegacySetPasses(locks);
         this.sessions = sessions;
         this.locks = locks;
         this.claims = claims;
@@ -45,6 +62,20 @@ final class SetPassing {
     /** Whether a new claim passes the sets that keep its locks. If so, it has to be granted. */
     boolean passes(LogPosition at, Claim claim) {
         return passes(at, claim, budget.search(SHORT_SEARCH_STEPS));
+    }
+
+    /** Whether a key may take a free lock that a set keeps. */
+    boolean passes(LogPosition at, Request.Transact request, LockName name) {
+        Lock lock = locks.find(name);
+        return rules.passesSetsByCaller()
+                && lock != null
+                && lock.isFree()
+                && passes(
+                        at,
+                        new Claim(
+                                request.session(),
+                                request.number(),
+                                new LockRequest(name, request.number(), 0, "")));
     }
 
     /** Grants the waiters that may pass after a command. */
@@ -85,11 +116,50 @@ final class SetPassing {
     }
 
     private void review(LogPosition at, Claim from, WorkBudget.Search search) {
+        if (!rules.passesSetsByCaller()) {
+            reviewInFormat6(at, from, search);
+            return;
+        }
+        boolean hasGranted = true;
+        while (hasGranted && search.step() && isWaiting(from)) {
+            hasGranted = false;
+            for (Claim wait : candidates(at, from, search)) {
+                if (passes(at, wait, search)) {
+                    claims.grantOutOfTurn(at, wait);
+                    hasGranted = true;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the waits that the claim waits for, and that only sets keep from their locks. Their
+     * order varies with the position: in a fixed one, callers could take turns for ever.
+     */
+    private List<Claim> candidates(LogPosition at, Claim from, WorkBudget.Search search) {
+        List<Claim> found = new ArrayList<>();
+        int stepsForPasses = search.stepsLeft() / 2;
+        boolean unused =
+                new WaitWalk(sessions, locks, search, Scope.CLIENT)
+                        .finds(
+                                from,
+                                wait -> {
+                                    if (!setsAhead(wait, search).isEmpty()) {
+                                        found.add(wait);
+                                    }
+                                    return !found.isEmpty() && search.stepsLeft() <= stepsForPasses;
+                                },
+                                hold -> false);
+        Collections.rotate(found, Long.hashCode(at.value() * SCATTER_FACTOR));
+        return found;
+    }
+
+    private void reviewInFormat6(LogPosition at, Claim from, WorkBudget.Search search) {
         List<Claim> passing = new ArrayList<>();
         Predicate<Claim> doesPass = wait -> passes(at, wait, search) && passing.add(wait);
         while (search.step()
                 && isWaiting(from)
-                && new WaitWalk(sessions, locks, search, false)
+                && new WaitWalk(sessions, locks, search, Scope.SESSION)
                         .finds(from, doesPass, hold -> false)) {
             claims.grantOutOfTurn(at, passing.remove(0));
         }
@@ -102,19 +172,52 @@ final class SetPassing {
 
     /** Decides whether the claim passes, and records it with the sets if it does. */
     private boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
+        if (!rules.passesSetsByCaller()) {
+            return passesInFormat6(at, claim, search);
+        }
+        Session session = sessions.get(claim.session());
+        if (session.holdCount() == 0 && !session.isOfRedisPort()) {
+            return false;
+        }
+        List<SetPass> passed = new ArrayList<>();
+        for (Claim set : setsAhead(claim, search)) {
+            if (!waitsFor(set, claim, search, Scope.CLIENT)) {
+                return false;
+            }
+            SetPass pass =
+                    rounds.afterPass(
+                            set,
+                            claim,
+                            claims.tokenAt(at),
+                            claims.clockMillis(),
+                            () ->
+                                    session.isOfAnyHolder(claim)
+                                            && waitsFor(set, claim, search, Scope.CALLER));
+            if (pass == null) {
+                reviewMillis = Math.min(reviewMillis, rounds.pause(set, claims.clockMillis()));
+                return false;
+            }
+            passed.add(pass);
+        }
+        passed.forEach(passes::put);
+        return !passed.isEmpty();
+    }
+
+    private boolean passesInFormat6(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (sessions.get(claim.session()).holdCount() == 0) {
             return false;
         }
         Set<Claim> sets = setsAhead(claim, search);
         List<SetPass> counted = new ArrayList<>();
         for (Claim set : sets) {
-            SetPass pass = passes.afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
+            SetPass pass = legacy.afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
             // An owner that is blocked for good cannot let go, so refusing it would not help the
             // set.
             boolean isExact = pass == null;
-            if ((isExact && !claim.isUntimed()) || !waitsFor(set, claim, search, isExact)) {
+            if ((isExact && !claim.isUntimed())
+                    || !waitsFor(set, claim, search, isExact ? Scope.OWNER : Scope.SESSION)) {
                 if (isExact) {
-                    reviewMillis = Math.min(reviewMillis, passes.nextRoundMillis(set));
+                    reviewMillis = Math.min(reviewMillis, legacy.nextRoundMillis(set));
                 }
                 return false;
             }
@@ -147,16 +250,8 @@ final class SetPassing {
         return sets;
     }
 
-    private boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, boolean isExact) {
-        Predicate<Grant> isKeptByClaim =
-                hold ->
-                        claim.isOfHolder(hold)
-                                || (!isExact
-                                        && hold.claim().session().equals(claim.session())
-                                        && sessions.get(claim.session()).blockedAfter(hold.claim())
-                                                < claim.number());
-        return new WaitWalk(sessions, locks, search, isExact)
-                .finds(set, wait -> false, isKeptByClaim);
+    private boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, Scope scope) {
+        return new WaitWalk(sessions, locks, search, scope).waitsFor(set, claim);
     }
 
     Deferred snapshot(List<LockName> admissions) {

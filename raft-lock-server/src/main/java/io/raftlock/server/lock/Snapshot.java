@@ -51,6 +51,9 @@ public record Snapshot(
      */
     public static final int LIFETIMES_FORMAT = 6;
 
+    /** The first format with nested acquires, and with the rules of {@link SetRounds}. */
+    public static final int NESTING_FORMAT = 7;
+
     /** The state before the first entry. */
     public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
 

@@ -30,6 +30,11 @@ public interface LeaderLog {
      */
     int formatOfAll();
 
+    /** Returns the same, but no more than the format at which any member holds the cluster. */
+    default int unheldFormatOfAll() {
+        return formatOfAll();
+    }
+
     /** Reads the state between two entries. No entry is applied meanwhile, so keep it short. */
     <T> T read(Function<LockStateMachine, T> reader);
 }

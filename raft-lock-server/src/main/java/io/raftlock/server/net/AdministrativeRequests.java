@@ -179,6 +179,12 @@ final class AdministrativeRequests {
             log.propose(
                     command,
                     verdict -> {
+                        if (verdict instanceof Verdict.Done done
+                                && done.outcome() instanceof Outcome.Overtaken) {
+                            // Another request has made the same change.
+                            answer(new Response.Done());
+                            return;
+                        }
                         if (verdict instanceof Verdict.Unknown) {
                             audit("may have " + act);
                         } else if (verdict instanceof Verdict.Done done
@@ -199,6 +205,24 @@ final class AdministrativeRequests {
                         AuditText.of(request, response).ifPresent(this::audit);
                         answer(response);
                     });
+        }
+
+        void finalizeUpgrade(int newest) {
+            if (!log.isLeading()) {
+                answer(answers.notLeader());
+            } else if (format.includes(newest)) {
+                answer(new Response.Done());
+            } else if (log.formatOfAll() < newest) {
+                answer(
+                        new Response.Refused(
+                                ErrorCode.CHANGE_REFUSED,
+                                "a member is down or cannot read log format %d: upgrade and start all members first"
+                                        .formatted(newest)));
+            } else {
+                propose(
+                        new Command.RaiseFormat(newest),
+                        "finalized the upgrade to log format " + newest);
+            }
         }
 
         void listUsers(Request.ListUsers list) {

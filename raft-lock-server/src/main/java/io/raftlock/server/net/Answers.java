@@ -16,9 +16,12 @@ import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.NodeClock;
+import io.raftlock.server.wire.HttpNumbers;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The one place that turns outcomes into responses. For use by any thread. */
@@ -89,7 +92,7 @@ final class Answers {
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> gone = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = uncollected.askedAbout(state, request.session(), number);
+            ClaimState claim = uncollected.askedAbout(to, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(
@@ -101,7 +104,7 @@ final class Answers {
         long clockMillis = clock.clusterMillis();
         List<Response.Recall> recalled = new ArrayList<>();
         boolean isOld = OlderVersions.isFirst(to);
-        for (Recall recall : state.recalls(request.session(), clockMillis)) {
+        for (Recall recall : recalls(state, request, clockMillis)) {
             if (recall.isEnforced() && isOld) {
                 // Such a client looks for its waits alone among those that are gone.
                 Response ended =
@@ -114,6 +117,47 @@ final class Answers {
             }
         }
         return new Response.KeptAlive(clockMillis, grants, gone, recalled);
+    }
+
+    /**
+     * Returns a page of the session's recalls, and those of the holds that an HTTP caller names.
+     */
+    private Set<Recall> recalls(LockStateMachine state, Request.KeepAlive request, long turn) {
+        Set<Recall> recalls =
+                new LinkedHashSet<>(
+                        state.recalls(
+                                request.session(), turn, facts.limits().recallsPerKeepAlive()));
+        if (!recalls.isEmpty()
+                && request.pending().size() <= HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE) {
+            request.pending().stream()
+                    .filter(number -> number >= HttpNumbers.LOWEST)
+                    .forEach(
+                            number ->
+                                    state.requests()
+                                            .recall(request.session(), number)
+                                            .ifPresent(recalls::add));
+        }
+        return recalls;
+    }
+
+    /**
+     * Pushes a session's recalls to its new connection, if one keep-alive cannot repeat them all.
+     */
+    void repeatRecalls(ClientConnection to, SessionId session) {
+        List<Recall> open =
+                log.read(state -> state.recalls(session, 0, Integer.MAX_VALUE)).stream()
+                        .filter(recall -> !recall.isEnforced())
+                        .toList();
+        int pageSize = facts.limits().recallsPerKeepAlive();
+        if (open.size() <= pageSize || OlderVersions.isFirst(to)) {
+            return;
+        }
+        for (int from = 0; from < open.size(); from += pageSize) {
+            for (Recall recall : open.subList(from, Math.min(open.size(), from + pageSize))) {
+                to.add(new ResponseFrame(ResponseFrame.PUSH, recall(recall, "")));
+            }
+            to.flushNow();
+        }
     }
 
     Response.Recall recall(Recall recall, String reason) {

@@ -126,6 +126,10 @@ public final class ClientConnection {
         }
     }
 
+    boolean isClosed() {
+        return isClosed;
+    }
+
     void detached() {
         attachment = null;
     }

@@ -25,9 +25,6 @@ import java.util.stream.Stream;
 final class DeferredTries {
     static final long MAX_WAIT_MILLIS = 1_000;
 
-    /** Further tries do not wait, and find their locks taken. */
-    private static final int MAX_TRIES = 1_024;
-
     /** Compared by identity, as a request can be repeated. */
     private static final class Try {
         private final ClientConnection from;
@@ -47,27 +44,36 @@ final class DeferredTries {
 
     private final ReplicatedLog log;
     private final ConnectedSessions sessions;
+    private final int capacity;
     private final Set<Try> waiting = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    DeferredTries(ReplicatedLog log, ConnectedSessions sessions) {
+    DeferredTries(ReplicatedLog log, ConnectedSessions sessions, int capacity) {
+        this.capacity = capacity;
         this.log = log;
         this.sessions = sessions;
     }
 
-    /** Runs the proposal of a try: at once, or later on its connection's event loop. */
-    void submit(
+    /**
+     * Runs the proposal of a try: at once, or later on its connection's event loop.
+     *
+     * @return false if too many tries wait, so that this one has to be repeated
+     */
+    boolean submit(
             ClientConnection from,
             Request.Numbered request,
             List<LockName> wanted,
             Runnable propose) {
         // Added during the read, so that no release is applied in between and missed.
-        Optional<Try> added =
-                log.read(state -> add(new Try(from, state.cachedHolds(request, wanted), propose)));
-        if (added.isEmpty()) {
-            propose.run();
-            return;
+        Try deferred =
+                log.read(state -> add(new Try(from, state.cachedHolds(request, wanted), propose)))
+                        .orElse(null);
+        if (deferred == null) {
+            return false;
         }
-        Try deferred = added.get();
+        if (deferred.cached.isEmpty()) {
+            propose.run();
+            return true;
+        }
         for (Grant hold : deferred.cached) {
             sessions.recall(
                     hold.claim().session(),
@@ -75,13 +81,17 @@ final class DeferredTries {
                     ClientConnection::flushNow);
         }
         from.schedule(() -> resume(deferred), MAX_WAIT_MILLIS);
+        return true;
     }
 
+    /** Returns the try, or empty if it needs to wait and there is no room. */
     private Optional<Try> add(Try deferred) {
-        if (deferred.cached.isEmpty() || waiting.size() >= MAX_TRIES) {
-            return Optional.empty();
+        if (!deferred.cached.isEmpty()) {
+            if (waiting.size() >= capacity) {
+                return Optional.empty();
+            }
+            waiting.add(deferred);
         }
-        waiting.add(deferred);
         return Optional.of(deferred);
     }
 

@@ -1,10 +1,13 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
 
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** What clients see of the node. The apply thread tells it of events of the log. */
@@ -80,11 +83,20 @@ public final class FrontEnd {
 
     /** Tells the client that an acquire of its session no longer waits. */
     private void waiterGranted(Notice.WaiterGranted granted) {
-        sessions.push(granted.session(), router.locks().granted(granted), flushes);
+        waitEnded(granted.session(), granted.number(), router.locks().granted(granted));
     }
 
     private void waiterRefused(Notice.WaiterRefused refused) {
-        sessions.push(refused.session(), router.locks().refused(refused), flushes);
+        waitEnded(refused.session(), refused.number(), router.locks().refused(refused));
+    }
+
+    /** An HTTP caller may wait at another node than the one that its session used last. */
+    private void waitEnded(SessionId session, long number, Response push) {
+        List<ClientConnection> gateways = uncollected.gatewaysOf(session, number);
+        if (gateways.isEmpty()) {
+            sessions.push(session, push, flushes);
+        }
+        gateways.forEach(gateway -> answers.add(gateway, ResponseFrame.PUSH, push));
     }
 
     /** Tells the client that a hold of its session has ended. */
@@ -127,9 +139,14 @@ public final class FrontEnd {
         uncollected.lead(term);
     }
 
-    /** Cancels the acquires of HTTP callers that have gone. For each turn of the tick thread. */
-    void tick() {
+    /**
+     * Cancels the acquires of HTTP callers that have gone. For each turn of the tick thread.
+     *
+     * @return whether more are due
+     */
+    boolean tick() {
         uncollected.expire(router.locks()::cancelled);
+        return uncollected.isAnyDue();
     }
 
     /** A node leads, this one or another: tells clients that wait for a leader. */

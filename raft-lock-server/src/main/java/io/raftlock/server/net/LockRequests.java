@@ -1,6 +1,8 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -61,8 +63,8 @@ final class LockRequests {
             MemoryGuard memory,
             ConnectedSessions sessions,
             Answers answers,
-            KeyLimits keyLimits) {
-        this.keyLimits = keyLimits;
+            NodeFacts facts) {
+        this.keyLimits = facts.keyLimits();
         this.log = log;
         this.format = format;
         this.permissions = permissions;
@@ -72,7 +74,7 @@ final class LockRequests {
         clock = answers.clock();
         times = new AcquireTimes(clock);
         uncollected = answers.uncollected();
-        tries = new DeferredTries(log, sessions);
+        tries = new DeferredTries(log, sessions, facts.limits().deferredTries());
     }
 
     AcquireTimes times() {
@@ -140,7 +142,11 @@ final class LockRequests {
         if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {
             lock = lock.timed();
         }
-        return lock.equals(request.lock())
+        ExtraTerms extras = command.extras();
+        if (!extras.isEmpty() && !format.includes(ExtraTerm.NESTED_IN.format())) {
+            extras = extras.with(ExtraTerm.NESTED_IN, 0);
+        }
+        return lock.equals(request.lock()) && extras.equals(command.extras())
                 ? command
                 : new Command.Numbered(
                         new Request.Acquire(
@@ -149,7 +155,7 @@ final class LockRequests {
                                 request.answeredUpTo(),
                                 request.queue(),
                                 lock),
-                        command.extras());
+                        extras);
     }
 
     private void acquire(
@@ -157,7 +163,7 @@ final class LockRequests {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> repeated =
-                    log.read(state -> uncollected.answerRepeat(state, acquire, answers));
+                    log.read(state -> uncollected.answerRepeat(from, state, acquire, answers));
             if (repeated.isPresent()) {
                 from.send(callId, repeated.get());
                 return;
@@ -174,7 +180,7 @@ final class LockRequests {
                 outcome -> {
                     times.answered(acquire, outcome, arrivalNanos);
                     if (isOverHttp) {
-                        uncollected.applied(acquire);
+                        uncollected.applied(from, acquire);
                     }
                 });
     }
@@ -220,10 +226,11 @@ final class LockRequests {
                     }
                     answer(from, callId, command, verdict);
                 };
-        if (isAnyCached && !tried.isEmpty()) {
-            tries.submit(from, command.request(), tried, () -> memory.offer(command, answer));
-        } else {
+        if (!isAnyCached || tried.isEmpty()) {
             memory.offer(command, answer);
+        } else if (!tries.submit(
+                from, command.request(), tried, () -> memory.offer(command, answer))) {
+            answer.accept(new Verdict.Busy());
         }
     }
 

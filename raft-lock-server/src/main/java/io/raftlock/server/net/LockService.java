@@ -39,7 +39,13 @@ public final class LockService implements LogListener {
         ConnectedSessions sessions = new ConnectedSessions(clock);
         ticker =
                 new SessionTicker(
-                        log, sessions, clock.cluster(), clock.leader(), tickThread, clock.nanos());
+                        log,
+                        sessions,
+                        clock.cluster(),
+                        clock.leader(),
+                        tickThread,
+                        facts.limits(),
+                        clock.nanos());
         frontEnd =
                 new FrontEnd(
                         facts,
@@ -58,8 +64,7 @@ public final class LockService implements LogListener {
     /** Does what is due on the tick thread. Returns after how many nanoseconds to call it again. */
     public long turn(long nowNanos) {
         long waitNanos = ticker.turn(nowNanos);
-        frontEnd.tick();
-        return waitNanos;
+        return frontEnd.tick() ? 0 : waitNanos;
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.raftlock.server.net;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.KeyLimits;
 
 import java.util.Optional;
@@ -42,5 +44,14 @@ public interface NodeFacts {
     /** Returns how the node is open to strangers, or an empty text. */
     default String exposure() {
         return "";
+    }
+
+    default InternalLimits limits() {
+        return InternalLimits.STANDARD;
+    }
+
+    /** Returns the newest log format that this node can read. */
+    default int newestFormat() {
+        return Formats.NEWEST;
     }
 }

@@ -70,14 +70,7 @@ public final class RequestRouter {
                         administration, permissions, log, format, quotas, answers);
         locks =
                 new LockRequests(
-                        log,
-                        format,
-                        permissions,
-                        quotas,
-                        memory,
-                        sessions,
-                        answers,
-                        facts.keyLimits());
+                        log, format, permissions, quotas, memory, sessions, answers, facts);
         inspections =
                 new Inspections(log, clock, permissions, administration, answers, locks.times());
     }
@@ -188,6 +181,7 @@ public final class RequestRouter {
                             callId,
                             () -> calls.keepAlive(from, frame, (Request.KeepAlive) request));
             case IN_USE -> inUse(from, callId, (Request.InUse) request);
+            case CALLER_LEFT -> callerLeft(from, callId, (Request.CallerLeft) request);
             case ACQUIRE,
                     ACQUIRE_WITH_OPTIONS,
                     CANCEL_ACQUIRE,
@@ -253,6 +247,9 @@ public final class RequestRouter {
                         frame,
                         call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
             }
+            case FINALIZE_UPGRADE ->
+                    operators.administer(
+                            from, frame, call -> call.finalizeUpgrade(facts.newestFormat()));
             case LIST_USERS ->
                     operators.administer(
                             from, frame, call -> call.listUsers((Request.ListUsers) request));
@@ -289,6 +286,13 @@ public final class RequestRouter {
     private void inUse(ClientConnection from, long callId, Request.InUse request) {
         if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
             locks.inUse(request);
+            from.send(callId, new Response.Done());
+        }
+    }
+
+    private void callerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
+        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+            answers.uncollected().callerLeft(from, request);
             from.send(callId, new Response.Done());
         }
     }

@@ -120,9 +120,12 @@ final class SessionCalls {
     private void confirmAttach(ClientConnection from, long callId, SessionId session) {
         log.read(state -> state.clientName(session))
                 .ifPresent(client -> quotas.readmit(from, client, sessions.connectionOf(session)));
-        from.send(
-                callId,
-                attach(from, session) ? new Response.Attached(session) : answers.notLeader());
+        if (attach(from, session)) {
+            from.send(callId, new Response.Attached(session));
+            answers.repeatRecalls(from, session);
+        } else {
+            from.send(callId, answers.notLeader());
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -14,15 +15,20 @@ import io.raftlock.server.lock.SessionRequests;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.net.AcquireWatches.AcquireId;
+import io.raftlock.server.net.AcquireWatches.Visibility;
+import io.raftlock.server.net.AcquireWatches.Watch;
 import io.raftlock.server.wire.HttpNumbers;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -37,6 +43,9 @@ import java.util.function.LongSupplier;
  * so far that this number is forgotten, the leader decides alone: it cancels only what it has seen
  * waiting and never reported as granted, hides the grant from then on, and proposes in its own
  * term.
+ *
+ * <p>When a grant lapses uncollected, the session's other acquires of that lock lose their grace
+ * period. Otherwise a caller that keeps hanging up and asking anew would block the lock for ever.
  */
 final class UncollectedAcquires {
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,28 +56,10 @@ final class UncollectedAcquires {
     private static final int MAX_CHECKS_PER_TURN = 1_000;
     private static final long NOT_LEADING = -1;
 
-    private record Key(SessionId session, long number) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            int bySession = session.compareTo(other.session);
-            return bySession != 0 ? bySession : Long.compare(number, other.number);
-        }
-    }
-
-    /** What a caller can know of the grant. */
-    private enum Visibility {
-        UNREPORTED,
-        MAYBE_REPORTED,
-        HIDDEN
-    }
-
-    private record Watch(long deadlineNanos, Visibility visibility) {}
-
     private final LeaderLog log;
     private final LongSupplier leaderNanos;
 
-    /** The one that was asked about longest ago comes first. */
-    private final Map<Key, Watch> watched = new LinkedHashMap<>();
+    private final AcquireWatches watched = new AcquireWatches();
 
     private volatile long term = NOT_LEADING;
 
@@ -85,11 +76,11 @@ final class UncollectedAcquires {
     private synchronized int takeOver(long term, LockStateMachine state) {
         if (term != this.term) {
             // A cancel of an earlier term has been applied by now, or never will be.
-            watched.clear();
+            watched.removeIf(any -> true);
         }
         this.term = term;
         for (Claim claim : state.requests().claimsFrom(HttpNumbers.LOWEST)) {
-            Key key = new Key(claim.session(), claim.number());
+            AcquireId key = new AcquireId(claim.session(), claim.number());
             if (isUncollected(state, key) && HttpNumbers.isAcquire(claim.number(), claim.lock())) {
                 watch(state, key, FAILOVER_GRACE_NANOS);
             }
@@ -100,18 +91,24 @@ final class UncollectedAcquires {
     synchronized void follow() {
         term = NOT_LEADING;
         // A keep-alive may still be answered, and the next leader may commit these cancels.
-        watched.values().removeIf(watch -> watch.visibility() != Visibility.HIDDEN);
+        watched.removeIf(watch -> watch.visibility != Visibility.HIDDEN);
     }
 
     /** An HTTP acquire has been applied. */
-    void applied(Request.Acquire acquire) {
-        log.read(state -> watchIfUncollected(state, new Key(acquire.session(), acquire.number())));
+    void applied(ClientConnection from, Request.Acquire acquire) {
+        log.read(
+                state ->
+                        watchIfUncollected(
+                                from, state, new AcquireId(acquire.session(), acquire.number())));
     }
 
-    private synchronized boolean watchIfUncollected(LockStateMachine state, Key key) {
+    private synchronized boolean watchIfUncollected(
+            ClientConnection from, LockStateMachine state, AcquireId key) {
         boolean isWatched = term != NOT_LEADING && isUncollected(state, key);
         if (isWatched) {
-            watch(state, key, GRACE_NANOS);
+            Watch watch = watch(state, key, GRACE_NANOS);
+            watch.callerWaitsAt(from);
+            watch.hasGrace = true;
         }
         return isWatched;
     }
@@ -120,7 +117,7 @@ final class UncollectedAcquires {
     void cancelled(Request.CancelAcquire cancel) {
         if (cancel.number() > HttpNumbers.LOWEST) {
             synchronized (this) {
-                watched.remove(new Key(cancel.session(), cancel.number() - 1));
+                watched.remove(new AcquireId(cancel.session(), cancel.number() - 1));
             }
         }
     }
@@ -133,10 +130,13 @@ final class UncollectedAcquires {
      * @return empty if the acquire has to go through the log
      */
     synchronized Optional<Response> answerRepeat(
-            LockStateMachine state, Request.Acquire acquire, Answers answers) {
-        Key key = new Key(acquire.session(), acquire.number());
+            ClientConnection from,
+            LockStateMachine state,
+            Request.Acquire acquire,
+            Answers answers) {
+        AcquireId key = new AcquireId(acquire.session(), acquire.number());
         Claim claim = state.requests().claim(key.session(), key.number()).orElse(null);
-        if (claim == null || (isForgotten(state, key) && !watched.containsKey(key))) {
+        if (claim == null || (isForgotten(state, key) && watched.find(key) == null)) {
             return Optional.empty();
         }
         if (claim.lock().mode().permits() != acquire.lock().mode().permits()) {
@@ -146,7 +146,7 @@ final class UncollectedAcquires {
                             "this requestId was used to ask for %d permits: repeat it unchanged, or use a new one"
                                     .formatted(claim.lock().mode().permits())));
         }
-        watchIfUncollected(state, key);
+        watchIfUncollected(from, state, key);
         if (state.claimState(key.session(), key.number()) instanceof ClaimState.Holding holding) {
             Grant hold = holding.hold();
             return Optional.of(
@@ -161,22 +161,54 @@ final class UncollectedAcquires {
      *
      * @return what to tell it
      */
-    ClaimState askedAbout(LockStateMachine state, SessionId session, long number) {
+    ClaimState askedAbout(
+            ClientConnection from, LockStateMachine state, SessionId session, long number) {
         ClaimState claim = state.claimState(session, number);
-        return number < HttpNumbers.LOWEST ? claim : askedAbout(new Key(session, number), claim);
+        return number < HttpNumbers.LOWEST
+                ? claim
+                : askedAbout(from, new AcquireId(session, number), claim);
     }
 
-    private synchronized ClaimState askedAbout(Key key, ClaimState claim) {
-        Watch watch = watched.get(key);
+    private synchronized ClaimState askedAbout(
+            ClientConnection from, AcquireId key, ClaimState claim) {
+        Watch watch = watched.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
         }
-        if (watch.visibility() == Visibility.HIDDEN) {
+        if (watch.visibility == Visibility.HIDDEN) {
             return new ClaimState.Waiting();
         }
-        boolean isGranted = claim instanceof ClaimState.Holding;
-        renew(key, GRACE_NANOS, isGranted ? Visibility.MAYBE_REPORTED : watch.visibility());
+        if (claim instanceof ClaimState.Holding) {
+            watch.visibility = Visibility.MAYBE_REPORTED;
+        }
+        watch.callerWaitsAt(from);
+        renew(watch, GRACE_NANOS);
         return claim;
+    }
+
+    synchronized void callerLeft(ClientConnection from, Request.CallerLeft left) {
+        Watch watch = watched.find(new AcquireId(left.session(), left.acquireNumber()));
+        if (watch != null) {
+            watch.callerLeft(from);
+            endIfAbandoned(watch);
+        }
+    }
+
+    private void endIfAbandoned(Watch watch) {
+        if (!watch.hasGrace && watch.gateways().isEmpty()) {
+            renew(watch, 0);
+        }
+    }
+
+    /** Returns the connections of the gateways at which callers wait for an acquire. */
+    List<ClientConnection> gatewaysOf(SessionId session, long number) {
+        if (number < HttpNumbers.LOWEST) {
+            return List.of();
+        }
+        synchronized (this) {
+            Watch watch = watched.find(new AcquireId(session, number));
+            return watch == null ? List.of() : watch.gateways();
+        }
     }
 
     /**
@@ -203,46 +235,80 @@ final class UncollectedAcquires {
         }
     }
 
-    private synchronized @Nullable Key firstDue() {
-        if (watched.isEmpty()) {
-            return null;
-        }
-        Map.Entry<Key, Watch> first = watched.entrySet().iterator().next();
-        boolean isDue = leaderNanos.getAsLong() - first.getValue().deadlineNanos() >= 0;
-        return isDue ? first.getKey() : null;
+    private synchronized @Nullable Watch firstDue() {
+        return watched.firstDue(leaderNanos.getAsLong());
+    }
+
+    /** Whether {@link #expire} has more to do at once. */
+    boolean isAnyDue() {
+        return term != NOT_LEADING && firstDue() != null;
     }
 
     private synchronized List<Request.CancelAcquire> cancels(LockStateMachine state) {
-        SessionRequests requests = state.requests();
         List<Request.CancelAcquire> cancels = new ArrayList<>();
+        Map<SessionId, Set<LockName>> blocked = new TreeMap<>();
         for (int checks = 0; checks < MAX_CHECKS_PER_TURN; checks++) {
-            Key key = firstDue();
-            Watch watch = key == null ? null : watched.remove(key);
-            if (key == null || watch == null) {
+            Watch watch = firstDue();
+            if (watch == null) {
                 break;
             }
-            if (requests.claim(key.session(), key.number()).isEmpty()) {
+            Request.CancelAcquire cancel = cancelOf(state, watch);
+            if (cancel == null) {
+                watched.remove(watch.key);
                 continue;
             }
-            long spare = HttpNumbers.spare(key.number());
-            if (requests.isUnused(key.session(), spare)) {
-                renew(key, GRACE_NANOS, watch.visibility());
-                cancels.add(new Request.CancelAcquire(key.session(), spare, 0, key.number()));
-            } else if (isForgotten(state, key) && watch.visibility() != Visibility.MAYBE_REPORTED) {
-                renew(key, GRACE_NANOS, Visibility.HIDDEN);
-                cancels.add(cancelUnderNewNumber(requests, key));
+            renew(watch, GRACE_NANOS);
+            cancels.add(cancel);
+            if (watch.hasGrace
+                    && state.claimState(cancel.session(), cancel.acquireNumber())
+                            instanceof ClaimState.Holding lapsed) {
+                blocked.computeIfAbsent(cancel.session(), any -> new HashSet<>())
+                        .add(lapsed.hold().claim().name());
             }
+            watch.hasGrace = false;
         }
+        blocked.forEach((session, names) -> endGrace(state.requests(), session, names));
         return cancels;
     }
 
-    private static Request.CancelAcquire cancelUnderNewNumber(SessionRequests requests, Key key) {
+    private void endGrace(SessionRequests requests, SessionId session, Set<LockName> names) {
+        for (Watch watch : watched.of(session)) {
+            if (watch.hasGrace
+                    && requests.claim(session, watch.key.number())
+                            .filter(claim -> names.contains(claim.name()))
+                            .isPresent()) {
+                watch.hasGrace = false;
+                endIfAbandoned(watch);
+            }
+        }
+    }
+
+    /** Returns null if the acquire has ended, or may have been collected. */
+    private static Request.@Nullable CancelAcquire cancelOf(LockStateMachine state, Watch watch) {
+        SessionRequests requests = state.requests();
+        AcquireId key = watch.key;
+        if (requests.claim(key.session(), key.number()).isEmpty()) {
+            return null;
+        }
+        long spare = HttpNumbers.spare(key.number());
+        if (requests.isUnused(key.session(), spare)) {
+            return new Request.CancelAcquire(key.session(), spare, 0, key.number());
+        }
+        if (isForgotten(state, key) && watch.visibility != Visibility.MAYBE_REPORTED) {
+            watch.visibility = Visibility.HIDDEN;
+            return cancelUnderNewNumber(requests, key);
+        }
+        return null;
+    }
+
+    private static Request.CancelAcquire cancelUnderNewNumber(
+            SessionRequests requests, AcquireId key) {
         long id = HttpNumbers.id(requests.answeredUpTo(key.session())) + HttpNumbers.WINDOW;
         long number = HttpNumbers.of(id, "expire " + key.number());
         return new Request.CancelAcquire(key.session(), number, 0, key.number());
     }
 
-    private static boolean isUncollected(LockStateMachine state, Key key) {
+    private static boolean isUncollected(LockStateMachine state, AcquireId key) {
         ClaimState claim = state.claimState(key.session(), key.number());
         return claim instanceof ClaimState.Waiting
                 || (claim instanceof ClaimState.Holding
@@ -250,22 +316,20 @@ final class UncollectedAcquires {
                                 .isUnused(key.session(), HttpNumbers.spare(key.number())));
     }
 
-    private static boolean isForgotten(LockStateMachine state, Key key) {
+    private static boolean isForgotten(LockStateMachine state, AcquireId key) {
         return key.number() <= state.requests().answeredUpTo(key.session());
     }
 
-    private void watch(LockStateMachine state, Key key, long graceNanos) {
-        Watch known = watched.get(key);
-        if (known != null && known.visibility() == Visibility.HIDDEN) {
-            return;
-        }
+    private Watch watch(LockStateMachine state, AcquireId key, long graceNanos) {
         boolean waits = state.claimState(key.session(), key.number()) instanceof ClaimState.Waiting;
-        Visibility first = waits ? Visibility.UNREPORTED : Visibility.MAYBE_REPORTED;
-        renew(key, graceNanos, known == null ? first : known.visibility());
+        Watch watch = watched.add(key, waits ? Visibility.UNREPORTED : Visibility.MAYBE_REPORTED);
+        if (watch.visibility != Visibility.HIDDEN) {
+            renew(watch, graceNanos);
+        }
+        return watch;
     }
 
-    private void renew(Key key, long graceNanos, Visibility visibility) {
-        watched.remove(key);
-        watched.put(key, new Watch(leaderNanos.getAsLong() + graceNanos, visibility));
+    private void renew(Watch watch, long graceNanos) {
+        watched.setDeadline(watch, leaderNanos.getAsLong() + graceNanos);
     }
 }

@@ -6,9 +6,10 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.gateway.GatewayPlatform;
 import io.raftlock.server.gateway.Link;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeaderSession {
     /** By which quotas and lists know callers without a user. */
-    static final String CLIENT_NAME = "redis";
+    static final String CLIENT_NAME = KeyLimits.CLIENT_NAME;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -32,7 +33,7 @@ final class LeaderSession {
      *
      * @param ttlMillis of each session
      */
-    record Route(GatewayNode node, Connector connector, long ttlMillis) {}
+    record Route(GatewayNode node, GatewayPlatform platform, long ttlMillis) {}
 
     /** Who sends requests in the session. */
     interface Owner {
@@ -93,7 +94,7 @@ final class LeaderSession {
         if (link != null && !leadership.leaderId().equals(leaderId)) {
             link.close();
         }
-        Link opened = link == null ? route.connector().toLeader(leadership, caller) : null;
+        Link opened = link == null ? route.platform().toLeader(leadership, caller) : null;
         if (opened == null) {
             return;
         }

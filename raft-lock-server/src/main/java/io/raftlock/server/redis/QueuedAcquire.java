@@ -125,7 +125,7 @@ final class QueuedAcquire {
     private CompletableFuture<Reply> makeKey(
             Upstream upstream, List<Test> tests, Guard guard, Action action) {
         Step step = new Step(guard, new Change(0, action, value, ttlMillis));
-        long sentNanos = System.nanoTime();
+        long sentNanos = upstreams.nanoTime();
         return upstream.transact(new KeyTransaction(List.of(name), tests, List.of(step), false))
                 .thenApply(
                         result ->
@@ -136,7 +136,7 @@ final class QueuedAcquire {
 
     /** The time may have begun to run when the request was first sent. */
     private Reply granted(KeyResult result, long sentNanos) {
-        long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos) + 1;
+        long spentMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;
         return new Reply.Array(
                 List.of(
                         new Reply.Int(result.keys().get(0).token()),

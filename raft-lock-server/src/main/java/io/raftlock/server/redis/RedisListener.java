@@ -69,8 +69,7 @@ public final class RedisListener implements AutoCloseable {
         int links = Math.max(1, connections / (ProtocolLimits.MAX_MEMBERS + 1));
         shared =
                 new Commands.Shared(
-                        new Upstreams(
-                                loop, new LeaderSession.Route(node, connector, ttlMillis), links),
+                        new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), links),
                         new Scripts(),
                         new RedisMetrics(limit::count));
     }

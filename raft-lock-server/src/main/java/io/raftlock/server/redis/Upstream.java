@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
@@ -87,6 +88,7 @@ final class Upstream implements LeaderSession.Owner {
 
     private final LongSupplier clockNanos;
     private final LeaderSession session;
+    private final InternalLimits limits;
     private final long keepAliveNanos;
     private final Set<Call> calls = new LinkedHashSet<>();
     private final TreeSet<Long> unanswered = new TreeSet<>();
@@ -102,6 +104,7 @@ final class Upstream implements LeaderSession.Owner {
 
     Upstream(LeaderSession.Route route, RedisCaller caller, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
+        limits = route.platform().limits();
         usedNanos = clockNanos.getAsLong();
         keptAliveNanos = usedNanos;
         connectNanos = usedNanos;
@@ -219,12 +222,11 @@ final class Upstream implements LeaderSession.Owner {
     private void keepAlive() {
         keptAliveNanos = clockNanos.getAsLong();
         // An acquire that the leader has not seen yet would count as gone.
-        session.keepAlive(
-                waits.keySet().stream()
-                        .filter(number -> !unanswered.contains(number))
-                        // The oldest, which are granted first. A push tells of all others.
-                        .limit(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)
-                        .toList());
+        limits.pages(
+                        waits.keySet().stream()
+                                .filter(number -> !unanswered.contains(number))
+                                .toList())
+                .forEach(session::keepAlive);
     }
 
     private void send(Call call) {

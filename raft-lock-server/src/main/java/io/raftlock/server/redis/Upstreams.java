@@ -1,6 +1,6 @@
 package io.raftlock.server.redis;
 
-import io.netty.channel.EventLoop;
+import io.raftlock.server.gateway.GatewayPlatform;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** The {@link Upstream} of each caller, and the timer that drives them while there are any. */
 final class Upstreams {
     private static final long TICK_MILLIS = 20;
 
-    private final EventLoop loop;
+    private final GatewayPlatform platform;
     private final LeaderSession.Route route;
     private final int most;
 
@@ -24,8 +23,8 @@ final class Upstreams {
     private boolean isTicking;
     private boolean isDraining;
 
-    Upstreams(EventLoop loop, LeaderSession.Route route, int most) {
-        this.loop = loop;
+    Upstreams(LeaderSession.Route route, int most) {
+        this.platform = route.platform();
         this.route = route;
         this.most = most;
     }
@@ -46,7 +45,7 @@ final class Upstreams {
         if (byCaller.size() >= most) {
             evictOne();
         }
-        Upstream added = new Upstream(route, caller, System::nanoTime);
+        Upstream added = new Upstream(route, caller, platform::nanoTime);
         byCaller.put(caller, added);
         if (!isTicking) {
             isTicking = true;
@@ -69,7 +68,7 @@ final class Upstreams {
     }
 
     private void tick() {
-        long nowNanos = System.nanoTime();
+        long nowNanos = platform.nanoTime();
         List<Map.Entry<RedisCaller, Upstream>> all = new ArrayList<>();
         byCaller.forEach((caller, upstream) -> all.add(Map.entry(caller, upstream)));
         try {
@@ -79,7 +78,7 @@ final class Upstreams {
                 }
             }
         } finally {
-            isTicking = !byCaller.isEmpty() && !loop.isShuttingDown();
+            isTicking = !byCaller.isEmpty() && !platform.isStopping();
             if (isTicking) {
                 Future<?> unused = schedule(this::tick, TICK_MILLIS);
             }
@@ -111,14 +110,14 @@ final class Upstreams {
     /** Completes when this node leads or follows a leader, and is refused if that takes long. */
     CompletableFuture<Void> awaitLeader() {
         CompletableFuture<Void> known = new CompletableFuture<>();
-        awaitLeader(known, System.nanoTime());
+        awaitLeader(known, platform.nanoTime());
         return known;
     }
 
     private void awaitLeader(CompletableFuture<Void> known, long sinceNanos) {
         if (!route.node().leadership().leaderId().isEmpty()) {
             known.complete(null);
-        } else if (System.nanoTime() - sinceNanos > Upstream.PATIENCE_NANOS) {
+        } else if (platform.nanoTime() - sinceNanos > Upstream.PATIENCE_NANOS) {
             known.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
         } else {
             Future<?> unused = schedule(() -> awaitLeader(known, sinceNanos), TICK_MILLIS);
@@ -126,6 +125,10 @@ final class Upstreams {
     }
 
     Future<?> schedule(Runnable task, long delayMillis) {
-        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        return platform.schedule(task, delayMillis);
+    }
+
+    long nanoTime() {
+        return platform.nanoTime();
     }
 }

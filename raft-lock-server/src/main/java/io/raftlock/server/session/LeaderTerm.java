@@ -9,6 +9,8 @@ import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.KeepAliveInbox.KeepAlive;
 import io.raftlock.server.session.SessionTimers.Timer;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,8 +28,6 @@ import java.util.function.Consumer;
  * the tick thread. Callbacks on other threads are posted to it, and ignored when the term is over.
  */
 final class LeaderTerm {
-    /** Bounds how many expiries of sessions, and how many of leases, are in flight at once. */
-    static final int MAX_EXPIRING = 512;
 
     /**
      * The least time between the starts of two rounds: a round costs the same for one keep-alive as
@@ -47,6 +47,9 @@ final class LeaderTerm {
 
     /** The grace period is the TTL divided by this, if that is shorter. */
     private static final int GRACE_DIVISOR = 4;
+
+    /** Bounds how many expiries of sessions, and how many of leases, are in flight at once. */
+    private final int maxExpiring;
 
     private final long term;
     private final LeaderLog log;
@@ -80,13 +83,18 @@ final class LeaderTerm {
     private boolean formatInFlight;
     private boolean over;
 
+    /** The leader time of a review that had no room for all sessions, or null. */
+    private @Nullable Long unfinishedReviewNanos;
+
     LeaderTerm(
             long term,
             LeaderLog log,
             LastHeard lastHeard,
             KeepAliveInbox keepAlives,
             Executor tickThread,
+            int maxExpiring,
             long nowNanos) {
+        this.maxExpiring = maxExpiring;
         this.term = term;
         this.log = log;
         this.lastHeard = lastHeard;
@@ -171,8 +179,18 @@ final class LeaderTerm {
                                 () -> {
                                     if (!over) {
                                         callback.accept(verdict);
+                                        continueReview(verdict);
                                     }
                                 }));
+    }
+
+    /** Sessions that found no room should not wait for the next tick. */
+    private void continueReview(Verdict last) {
+        if (unfinishedReviewNanos != null
+                && expiringSessions.isEmpty()
+                && last.kind() == Verdict.Kind.DONE) {
+            reviewSessions(unfinishedReviewNanos);
+        }
     }
 
     // -- keep-alives
@@ -246,10 +264,11 @@ final class LeaderTerm {
         boolean hasCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
         Timer due = timers.due(leaderNanos);
-        while (due != null && expiringSessions.size() < MAX_EXPIRING && checkpoints.hasRoom()) {
+        while (due != null && expiringSessions.size() < maxExpiring && checkpoints.hasRoom()) {
             review(due, leaderNanos, hasCheckpoints);
             due = timers.due(leaderNanos);
         }
+        unfinishedReviewNanos = due == null ? null : leaderNanos;
     }
 
     private void review(Timer due, long leaderNanos, boolean hasCheckpoints) {
@@ -326,7 +345,7 @@ final class LeaderTerm {
     // -- leases
 
     void expireHolds(long clockMillis) {
-        int room = MAX_EXPIRING - expiringHolds.size();
+        int room = maxExpiring - expiringHolds.size();
         for (Command.ExpireHold overdue : overdueHolds(clockMillis)) {
             if (room > 0 && expiringHolds.add(overdue)) {
                 room--;
@@ -346,7 +365,7 @@ final class LeaderTerm {
     }
 
     private List<Command.ExpireHold> overdueHolds(long clockMillis) {
-        return log.read(state -> state.overdueHolds(clockMillis, MAX_EXPIRING));
+        return log.read(state -> state.overdueHolds(clockMillis, maxExpiring));
     }
 
     /**
@@ -375,9 +394,9 @@ final class LeaderTerm {
 
     // -- formats
 
-    /** Raises the cluster's format when all members can read a newer one. */
+    /** Raises the cluster's format when all members can read a newer one, and none holds it. */
     void raiseFormat() {
-        int format = log.formatOfAll();
+        int format = log.unheldFormatOfAll();
         if (!formatInFlight && format > log.read(LockStateMachine::format)) {
             formatInFlight = true;
             propose(new Command.RaiseFormat(format), result -> formatInFlight = false);

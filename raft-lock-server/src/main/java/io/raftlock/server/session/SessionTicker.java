@@ -1,5 +1,6 @@
 package io.raftlock.server.session;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.log.LeaderLog;
@@ -36,6 +37,7 @@ public final class SessionTicker {
     private static final long STARVED_NANOS = 4 * STARVED_PAUSE_NANOS;
 
     private final LeaderLog log;
+    private final InternalLimits limits;
     private final LastHeard lastHeard;
     private final ClusterClock clock;
     private final LeaderTime time;
@@ -73,6 +75,19 @@ public final class SessionTicker {
             LeaderTime time,
             Executor tickThread,
             long nowNanos) {
+        this(log, lastHeard, clock, time, tickThread, InternalLimits.STANDARD, nowNanos);
+    }
+
+    /** The same with other limits. */
+    public SessionTicker(
+            LeaderLog log,
+            LastHeard lastHeard,
+            ClusterClock clock,
+            LeaderTime time,
+            Executor tickThread,
+            InternalLimits limits,
+            long nowNanos) {
+        this.limits = limits;
         this.log = log;
         this.lastHeard = lastHeard;
         this.clock = clock;
@@ -92,7 +107,9 @@ public final class SessionTicker {
     public void lead(long term, List<SessionRecord> sessions, long nowNanos) {
         follow();
         startTick(nowNanos, TICK_NANOS);
-        LeaderTerm next = new LeaderTerm(term, log, lastHeard, keepAlives, tickThread, nowNanos);
+        LeaderTerm next =
+                new LeaderTerm(
+                        term, log, lastHeard, keepAlives, tickThread, limits.expiries(), nowNanos);
         long leaderNanos = time.at(nowNanos);
         reviewedNanos = leaderNanos;
         long clockMillis = clock.millis(nowNanos);

@@ -18,6 +18,9 @@ public final class HttpNumbers {
     /** How many ids can be repeated. A session can keep four answers for each. */
     public static final int WINDOW = 2_000;
 
+    /** So many fit into the response to a keep-alive, each with a recall. */
+    public static final int MAX_HOLDS_PER_KEEP_ALIVE = 500;
+
     private static final int ID_SHIFT = 31;
     private static final long HASH_MASK = 0x7fff_fffeL;
 

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoopGroup;
 import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -55,8 +56,8 @@ class GatewayTest {
         try (ScriptedNode older = new ScriptedNode(script.andThen(Optional::of))) {
             EventLoop loop = threads.next();
             GatewayNode node = new Follower(older.address());
-            Gateway gateway =
-                    new Gateway(loop, new Links(node, new Connector(loop, node, null), 1));
+            Connector connector = new Connector(loop, node, null);
+            Gateway gateway = new Gateway(connector, new Links(node, connector, 1));
             Call call =
                     new Call(
                             new HttpCaller("127.0.0.1", "", null, ""),
@@ -76,14 +77,66 @@ class GatewayTest {
     }
 
     @Test
+    void aWaitThatTimesOutReturnsAGrantWhosePushWasLost() throws Exception {
+        SessionKey session = new SessionKey(new SessionId(1), new SessionSecret(1, 2), 30_000);
+        RequestNumber number = new RequestNumber(HttpNumbers.LOWEST);
+        List<Long> cancelled = new CopyOnWriteArrayList<>();
+        Function<Request, Response> script =
+                request ->
+                        switch (request.kind()) {
+                            case HELLO -> new Response.Welcome(ProtocolLimits.NEWEST_VERSION, "n2");
+                            case ATTACH -> new Response.Attached(session.id());
+                            case ACQUIRE -> new Response.Queued(1);
+                            case CANCEL_ACQUIRE -> {
+                                cancelled.add(((Request.CancelAcquire) request).acquireNumber());
+                                yield new Response.Cancelled();
+                            }
+                            default ->
+                                    new Response.KeptAlive(
+                                            0,
+                                            List.of(new Response.Grant(number.value(), 77, 0)),
+                                            cancelled,
+                                            List.of());
+                        };
+        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
+        try (ScriptedNode leader = new ScriptedNode(script.andThen(Optional::of))) {
+            EventLoop loop = threads.next();
+            GatewayNode node = new Follower(leader.address());
+            Connector connector = new Connector(loop, node, null);
+            Call call =
+                    new Call(
+                            new HttpCaller("127.0.0.1", "", null, ""),
+                            null,
+                            new CompletableFuture<>());
+            Acquisition acquisition =
+                    new Acquisition(
+                            new Gateway(connector, new Links(node, connector, 1)),
+                            call,
+                            session,
+                            number,
+                            new LockRequest(new LockName("any"), number.value(), 0, ""),
+                            false);
+            assertThat(
+                            CompletableFuture.completedFuture(1L)
+                                    .thenComposeAsync(acquisition::run, loop)
+                                    .get(1, TimeUnit.MINUTES)
+                                    .get("token")
+                                    .asText())
+                    .isEqualTo("77");
+        } finally {
+            Sockets.stop(threads).awaitUninterruptibly();
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aLeaderThatDoesNotAnswerIsNamedWithItsAddress() {
         EventLoopGroup threads = Sockets.loops(1, "gateway-test");
         try (ScriptedNode silent = new ScriptedNode(request -> Optional.empty())) {
             EventLoop loop = threads.next();
             GatewayNode node = new Follower(silent.address());
-            Gateway gateway =
-                    new Gateway(loop, new Links(node, new Connector(loop, node, null), 1));
+            Connector connector = new Connector(loop, node, null);
+            Gateway gateway = new Gateway(connector, new Links(node, connector, 1));
             HttpCaller caller = new HttpCaller("127.0.0.1", "", null, "");
             CompletableFuture<Response> answer =
                     CompletableFuture.completedFuture(new Request.DescribeCaller(""))

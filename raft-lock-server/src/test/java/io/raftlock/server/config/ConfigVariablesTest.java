@@ -3,6 +3,8 @@ package io.raftlock.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.server.format.Formats;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +67,7 @@ class ConfigVariablesTest {
                       require-extended-key-usage: false}
                 insecure: true
                 bootstrap: false
+                hold-format: 6
                 """)
                         .node();
         set(REQUIRED);
@@ -76,7 +79,7 @@ class ConfigVariablesTest {
                 REDIS_ADDRESS=a:5 REDIS_MAX_TTL=2m REDIS_ALLOW_NO_EXPIRY=true
                 LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
-                TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true LOG_LEVEL=DEBUG API_HOSTS=A.example,b
+                TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true HOLD_FORMAT=6 LOG_LEVEL=DEBUG API_HOSTS=A.example,b
                 """);
 
         assertThat(withoutFile().node()).usingRecursiveComparison().isEqualTo(expected);
@@ -170,5 +173,15 @@ class ConfigVariablesTest {
         assertThat(withoutFile().config().exposure()).isEmpty();
         set("API_ADDRESS=0.0.0.0:3");
         assertThat(withoutFile().config().exposure()).isPresent();
+    }
+
+    @Test
+    void onlyAFormatThatThisVersionCanWriteIsHeld() throws IOException {
+        assertThat(with(FILE + "hold-format: 6\n").node().formatLimit()).isEqualTo(6);
+        assertThat(with(FILE).node().formatLimit()).isEqualTo(Formats.NEWEST);
+        for (int wrong : new int[] {5, Formats.NEWEST + 1}) {
+            assertThatThrownBy(with(FILE + "hold-format: " + wrong + "\n")::node)
+                    .hasMessageContaining("hold-format: found " + wrong);
+        }
     }
 }

@@ -430,4 +430,17 @@ final class Samples {
                 new Grant(new Claim(session, 2, new LockRequest(name, 1, 0, "m")), 0x5005, 0),
                 List.of());
     }
+
+    /** A hold, and a wait that is nested in it. */
+    static Snapshot withNesting() {
+        Grant hold = new Grant(new Claim(SESSION, 8, CACHED), 0x6006, 120_000, 0);
+        Claim nested = new Claim(SESSION, 9, CACHED, ExtraTerms.NONE.with(ExtraTerm.NESTED_IN, 8));
+        return new Snapshot(
+                1,
+                2,
+                3,
+                Snapshot.NESTING_FORMAT,
+                List.of(),
+                List.of(new LockRecord(CACHED.name(), hold, List.of(nested))));
+    }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** An acquire that could never be granted is refused; any other is not. */
 @ParameterizedClass
-@ValueSource(ints = {Snapshot.KINDS_FORMAT, Snapshot.LIFETIMES_FORMAT})
+@ValueSource(ints = {Snapshot.KINDS_FORMAT, Snapshot.LIFETIMES_FORMAT, Snapshot.NESTING_FORMAT})
 class DeadlockTest {
     private static final LockMode SEMAPHORE = LockMode.semaphore(1, 2);
 

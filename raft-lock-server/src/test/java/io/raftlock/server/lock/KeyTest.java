@@ -13,6 +13,7 @@ import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.protocol.KeyTransaction.Change;
 import io.raftlock.protocol.KeyTransaction.Guard;
 import io.raftlock.protocol.KeyTransaction.Step;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
@@ -167,5 +168,22 @@ class KeyTest {
         port = log.open("redis");
         assertThat(run(change(Action.EXPIRE, NO_VALUE, 1_000, "a")))
                 .isEqualTo(new KeyResult.Key(MINE, 0, 0));
+    }
+
+    @Test
+    void aUserThatHasOneKeyOfASetTakesAnotherThroughAnyNode() {
+        run(take(1_000, "a"));
+        Request.Acquire set = log.open().acquireUntimed(1, LockMode.MUTEX, "a", "b");
+        log.apply(set);
+        port = log.open("redis");
+        assertThat(log.apply(take(1_000, "b")))
+                .as("in format 6")
+                .isEqualTo(new Outcome.Refused(ErrorCode.NOT_AVAILABLE));
+        log.apply(new Command.RaiseFormat(Snapshot.NESTING_FORMAT));
+        log.restart();
+        assertThat(run(take(1_000, "b")).token()).isPositive();
+        run(delete("a"));
+        run(delete("b"));
+        assertThat(log.holds(set)).isTrue();
     }
 }

@@ -312,8 +312,7 @@ final class LockCrowds {
 
     /** An entry grants a part of the waiters, and stamps go on with the rest. */
     static void deferredGrants(WorkMeter meter) {
-        BulkLog log =
-                meter.startOver(Snapshot.LIFETIMES_FORMAT, new Capacity(10, 10, 100, 200, 800));
+        BulkLog log = meter.startOver(Snapshot.NESTING_FORMAT, new Capacity(10, 10, 100, 200, 800));
         SessionId crowd = log.acquireAll(meter.size(), at -> lease("a", at, LockMode.latch(1)));
         meter.applyNotifying("open", COUNTED, 100, log.countDown(crowd, "a", 1, 0));
         meter.read(

@@ -49,7 +49,7 @@ final class SearchCrowds {
     }
 
     static void searchesThroughCrowds(WorkMeter meter) {
-        BulkLog log = meter.startOver(Snapshot.LIFETIMES_FORMAT, SHORT_SEARCHES);
+        BulkLog log = meter.startOver(Snapshot.NESTING_FORMAT, SHORT_SEARCHES);
         int size = meter.size();
         SessionId chain = log.acquireAll(size, at -> mutex("m" + at, at));
         log.applyAll(size - 1, at -> log.acquire(chain, mutex("m" + (at + 1), at).untimed()));
@@ -94,7 +94,7 @@ final class SearchCrowds {
     }
 
     static void locksThatSetsKeepFree(WorkMeter meter) {
-        BulkLog log = meter.startOver(Snapshot.LIFETIMES_FORMAT, SHORT_SEARCHES);
+        BulkLog log = meter.startOver(Snapshot.NESTING_FORMAT, SHORT_SEARCHES);
         SessionId holders = log.acquireAll(meter.size(), at -> mutex(at + "/0", at));
         SessionId sets = log.acquireAll(meter.size(), at -> set(at + "/", 2, at));
         log.acquireAll(meter.size(), at -> mutex(at + "/1", at));

@@ -144,7 +144,7 @@ public enum Mutation {
             "lock/Recalls", "name : wanted)", "name : wanted.stream().limit(1).toList())"),
     A_SNAPSHOT_FORGETS_RECALLS("lock/Session", "saved.recalls().forEach(recalls::put);", ""),
     A_KEEP_ALIVE_DOES_NOT_REPEAT_A_RECALL(
-            "lock/LockStateMachine", "session.recalls().toTell(turn)", "List.of()"),
+            "lock/LockStateMachine", "session.recalls().toTell(turn, pageSize)", "List.of()"),
     A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
@@ -180,8 +180,8 @@ public enum Mutation {
             "&& false"),
     A_QUERY_OVERTAKES_A_RELEASE(
             "client/internal/calls/Queries",
-            "keeper.asyncReleases().afterOutstanding(call, () -> keeper.describe(call))",
-            "keeper.describe(call)"),
+            "router.keeper().asyncReleases().afterOutstanding(call, () -> router.keeper().describe(call))",
+            "router.keeper().describe(call)"),
     A_SPARE_TOKEN_IS_USED_TWICE("client/internal/hold/SpareTokens", "next++", "next"),
     A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN(
             "client/internal/session/ClientSession",

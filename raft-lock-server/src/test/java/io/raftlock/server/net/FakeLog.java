@@ -20,6 +20,8 @@ import java.util.function.Function;
  * refuse commands.
  */
 final class FakeLog implements ReplicatedLog {
+    int formatOfAll = 0;
+
     private final LockStateMachine machine;
     private Leadership leadership = new Leadership("LEADER", 1, true, "n1");
     private Consumer<Applied> applied = ignored -> {};
@@ -133,7 +135,7 @@ final class FakeLog implements ReplicatedLog {
 
     @Override
     public int formatOfAll() {
-        return 0;
+        return formatOfAll;
     }
 
     @Override

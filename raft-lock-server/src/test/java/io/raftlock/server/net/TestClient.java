@@ -24,6 +24,7 @@ final class TestClient {
     private final EmbeddedChannel channel;
     private final Queue<ResponseFrame> received = new ArrayDeque<>();
     private long lastCall;
+    private ClientConnection served;
     private int refusedBusy;
 
     TestClient(FrontEnd frontEnd) {
@@ -34,7 +35,10 @@ final class TestClient {
         channel.pipeline()
                 .addLast(
                         new ClientHandler(
-                                opened -> frontEnd.open(opened, () -> refusedBusy++, () -> {})));
+                                opened ->
+                                        served =
+                                                frontEnd.open(
+                                                        opened, () -> refusedBusy++, () -> {})));
         // The channel was open before it had the handler, unlike one on the network.
         channel.pipeline().fireChannelActive();
     }
@@ -135,5 +139,10 @@ final class TestClient {
             }
             out.release();
         }
+    }
+
+    /** Returns the node's end. */
+    ClientConnection served() {
+        return served;
     }
 }

@@ -31,6 +31,7 @@ class UncollectedAcquiresTest {
     private final FakeLog log = new FakeLog();
     private final SessionId holder = open(1);
     private final SessionId caller = open(2);
+    private final ClientConnection gateway = new TestClient(new TestLeader().frontEnd).served();
     private long nowNanos;
     private final UncollectedAcquires acquires = new UncollectedAcquires(log, () -> nowNanos);
 
@@ -41,7 +42,7 @@ class UncollectedAcquiresTest {
         Request.Acquire acquire =
                 new Request.Acquire(caller, NUMBER, 0, true, new LockRequest(NAME, NUMBER, 0, ""));
         log.apply(acquire);
-        acquires.applied(acquire);
+        acquires.applied(gateway, acquire);
     }
 
     private SessionId open(int secret) {
@@ -72,7 +73,7 @@ class UncollectedAcquiresTest {
     }
 
     private ClaimState keepAlive() {
-        return log.read(state -> acquires.askedAbout(state, caller, NUMBER));
+        return log.read(state -> acquires.askedAbout(gateway, state, caller, NUMBER));
     }
 
     private ClaimState claim() {
@@ -174,5 +175,29 @@ class UncollectedAcquiresTest {
         assertThat(keepAlive()).isInstanceOf(ClaimState.Holding.class);
         pass(GRACE_NANOS);
         assertThat(claim()).isInstanceOf(ClaimState.Holding.class);
+    }
+
+    @Test
+    void aLapsedGrantEndsTheOtherAbandonedAcquiresOfItsSessionAndLock() {
+        grant();
+        pass(GRACE_NANOS - 1);
+        long sameLock = abandon(2, NAME);
+        long otherLock = abandon(3, new LockName("other"));
+        pass(1);
+        pass(0);
+        assertThat(log.<ClaimState>read(state -> state.claimState(caller, sameLock)))
+                .isInstanceOf(ClaimState.Gone.class);
+        assertThat(log.<ClaimState>read(state -> state.claimState(caller, otherLock)))
+                .isInstanceOf(ClaimState.Holding.class);
+    }
+
+    private long abandon(long id, LockName name) {
+        long number = HttpNumbers.ofAcquire(id, "mutex", name);
+        Request.Acquire acquire =
+                new Request.Acquire(caller, number, 0, true, new LockRequest(name, number, 0, ""));
+        log.apply(acquire);
+        acquires.applied(gateway, acquire);
+        acquires.callerLeft(gateway, new Request.CallerLeft(caller, number));
+        return number;
     }
 }

@@ -2,6 +2,7 @@ package io.raftlock.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -47,11 +48,11 @@ class SessionTickerTest {
         }
         lead(1, sessions);
         tickFor(TTL_MILLIS + 500);
-        assertThat(node.proposed).hasSize(LeaderTerm.MAX_EXPIRING);
+        assertThat(node.proposed).hasSize(InternalLimits.STANDARD.expiries());
         List<Consumer<Verdict>> inFlight = List.copyOf(node.verdicts);
         inFlight.forEach(verdict -> verdict.accept(new Verdict.NotLeader()));
         tickFor(2_500);
-        assertThat(node.proposed).hasSize(2 * LeaderTerm.MAX_EXPIRING);
+        assertThat(node.proposed).hasSize(2 * InternalLimits.STANDARD.expiries());
     }
 
     @Test

@@ -37,6 +37,12 @@ class BugPatchesTest {
         assertMatchesOnce(bug, bug.change());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aStallMatchesOnce(PlantedStallsTest.Bug bug) {
+        assertMatchesOnce(bug, bug.change());
+    }
+
     private static void assertMatchesOnce(Enum<?> bug, SourceChange change) {
         assertThatNoException()
                 .as("%s in %s", bug, bug.getDeclaringClass().getName())

@@ -2,11 +2,14 @@ package io.raftlock.server.simulation;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.LossWatcher;
 import io.raftlock.client.internal.bridge.Platform;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +26,11 @@ final class ClientProcess implements Loop {
     private final DriftingClock clock;
     private final Lane tasks;
     private final Lane sockets;
+    private final Set<LossWatcher.Watch> watches = new HashSet<>();
+
+    /** After how many more calls from the loop one throws; 0 for never. */
+    private long callsUntilError;
+
     private boolean isInLoop;
     private boolean isShutDown;
     private long pausedUntilNanos;
@@ -50,7 +58,8 @@ final class ClientProcess implements Loop {
                         "simulated",
                         "host",
                         1,
-                        () -> {});
+                        () -> {},
+                        world.limits);
         try {
             Method build = RaftLockClient.Builder.class.getDeclaredMethod("build", Platform.class);
             build.setAccessible(true); // It is no part of the API.
@@ -85,6 +94,35 @@ final class ClientProcess implements Loop {
         return pausedUntilNanos;
     }
 
+    /** The loop alone stands still, as in code of the application that never returns. */
+    void blockLoop(long millis) {
+        List.of(tasks, sockets).forEach(lane -> lane.pause(TimeUnit.MILLISECONDS.toNanos(millis)));
+    }
+
+    /** Throws an Error at one of the loop's next uses of its clock, timers, threads or sockets. */
+    void failSoon() {
+        callsUntilError = world.chance.between(1, 60);
+    }
+
+    void mayFail() {
+        if (isInLoop && callsUntilError > 0 && --callsUntilError == 0) {
+            world.count(Feature.CLIENT_ERROR);
+            // The restart may fail as well.
+            callsUntilError = world.chance.percent(30) ? world.chance.between(1, 5) : 0;
+            world.timeline.trace(this, "meets", "an Error");
+            throw new InjectedError();
+        }
+    }
+
+    /** Stands for a heap that is full for a moment. */
+    static final class InjectedError extends OutOfMemoryError {
+        private static final long serialVersionUID = 1;
+
+        static boolean isCauseOf(Throwable failure) {
+            return failure instanceof InjectedError || failure.getCause() instanceof InjectedError;
+        }
+    }
+
     void cutOff(long millis) {
         cutOffUntilNanos = world.timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
@@ -113,11 +151,13 @@ final class ClientProcess implements Loop {
 
     @Override
     public long nanoTime() {
+        mayFail();
         return tasks.nanoTime();
     }
 
     @Override
     public void execute(Runnable task) {
+        mayFail();
         if (isShutDown) {
             throw new RejectedExecutionException("the loop has ended");
         }
@@ -126,6 +166,7 @@ final class ClientProcess implements Loop {
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
+        mayFail();
         Violation.require(isInLoop, "a timer is set outside the loop");
         boolean[] isCancelled = {false};
         tasks.schedule(
@@ -158,11 +199,35 @@ final class ClientProcess implements Loop {
 
     @Override
     public void unpark(Thread thread) {
+        mayFail();
         world.threads.unpark(thread);
     }
 
     @Override
     public void startThread(String name, Runnable task) {
         world.threads.start(application, task);
+    }
+
+    @Override
+    public void watch(LossWatcher.Watch watch) {
+        watches.add(watch);
+        checkIn(watch, 0);
+    }
+
+    private void checkIn(LossWatcher.Watch watch, long nanos) {
+        application.schedule(
+                () -> {
+                    if (watches.contains(watch)) {
+                        checkIn(
+                                watch,
+                                Math.max(1_000, Math.min(LossWatcher.PERIOD_NANOS, watch.check())));
+                    }
+                },
+                nanos);
+    }
+
+    @Override
+    public void unwatch(LossWatcher.Watch watch) {
+        watches.remove(watch);
     }
 }

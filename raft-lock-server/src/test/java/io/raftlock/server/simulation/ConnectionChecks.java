@@ -22,6 +22,7 @@ final class ConnectionChecks {
 
     private final History history;
     private final SimNode node;
+    private final int recallsPerKeepAlive;
     private final Map<Long, News> keepAlives = new HashMap<>();
     private SessionId attached;
     private long attachedInTerm;
@@ -29,6 +30,7 @@ final class ConnectionChecks {
     ConnectionChecks(World world, SimNode node) {
         history = world.history;
         this.node = node;
+        recallsPerKeepAlive = world.limits.recallsPerKeepAlive();
     }
 
     /** A frame has reached the node's machine; whether the process runs is another matter. */
@@ -78,6 +80,11 @@ final class ConnectionChecks {
                             || !history.holds(due.session, number),
                     "a keep-alive does not tell of the grant of %d",
                     number);
+        }
+        if (node.read(state -> state.recalls(due.session, 0, Integer.MAX_VALUE)).size()
+                > recallsPerKeepAlive) {
+            // They take turns. Load.LOST_RECALLS checks that nobody waits for that.
+            return;
         }
         for (Recall recall : due.recalls) {
             require(

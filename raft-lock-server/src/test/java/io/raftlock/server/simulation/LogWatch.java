@@ -42,6 +42,7 @@ final class LogWatch extends TurboFilter {
         if (level.isGreaterOrEqual(Level.WARN)
                 && last instanceof Throwable failure
                 && !(failure instanceof LockException)
+                && !ClientProcess.InjectedError.isCauseOf(failure)
                 && !(failure instanceof BatonThreads.Killed)) {
             timeline.fail(failure);
         }

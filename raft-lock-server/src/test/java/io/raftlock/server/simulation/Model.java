@@ -18,6 +18,7 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Handover;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.LogPosition;
@@ -240,10 +241,12 @@ final class Model {
                     EXTEND_HOLD,
                     DETACH_HOLD,
                     TAKE_UP,
+                    TRANSACT,
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, command.request(), ((Command.Numbered) command).extras());
-            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED, TRANSACT, SET_KEY_LIMITS ->
+            case SET_KEY_LIMITS -> new Outcome.Done();
+            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.force((Command.ForceRelease) command, clockMillis);
@@ -277,6 +280,9 @@ final class Model {
         }
         SessionId id = new SessionId(issue(at));
         sessions.put(id, new Known(open, at));
+        if (open.metadata().name().equals(KeyLimits.CLIENT_NAME)) {
+            locks.redisSessions.add(id);
+        }
         expected.add(new Notice.SessionStarted(id, open.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(id, open.ttlMillis());
     }
@@ -411,6 +417,9 @@ final class Model {
         if (command instanceof Request.CancelAcquire cancel) {
             return cancel(at, cancel);
         }
+        if (command instanceof Request.Transact transact) {
+            return transact(at, transact);
+        }
         if (command instanceof Request.RenewTokens renew) {
             return renew(renew);
         }
@@ -492,6 +501,15 @@ final class Model {
         return actual.equals(deadlock) && locks.mayDeadlock(claim)
                 ? deadlock
                 : new Outcome.Queued(locks.enqueue(claim));
+    }
+
+    private Outcome transact(long at, Request.Transact request) {
+        request.transaction().keys().forEach(name -> endExpired(at, name));
+        request.transaction().taken().forEach(recalls::wanted);
+        String client = clientOf(sessions.get(request.session()).open);
+        new ModelKeys(locks, client, clockMillis, () -> issue(at)).follow(request, actual);
+        admitWaiters(at);
+        return actual;
     }
 
     private Outcome resize(long at, Request.ResizeWithLifetime resize) {

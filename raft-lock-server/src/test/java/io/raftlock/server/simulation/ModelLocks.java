@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 final class ModelLocks {
     private final Map<LockName, ModelLock> byName = new HashMap<>();
 
+    /** They have one user, so each may have set any key. */
+    final Set<SessionId> redisSessions = new HashSet<>();
+
     ModelLock get(LockName name) {
         return byName.computeIfAbsent(name, any -> new ModelLock());
     }
@@ -103,6 +106,9 @@ final class ModelLocks {
             for (Claim wait : List.copyOf(waits)) {
                 for (ModelLock lock : of(wait)) {
                     lock.holds().forEach(hold -> holders.add(hold.claim().session()));
+                    if (lock.holds().stream().anyMatch(ModelKeys::isKey)) {
+                        holders.addAll(redisSessions);
+                    }
                     if (lock.holds().isEmpty() && !lock.queue().isEmpty()) {
                         waits.add(lock.queue().get(0));
                     }

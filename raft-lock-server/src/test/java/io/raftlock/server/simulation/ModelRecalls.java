@@ -11,6 +11,7 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
+import io.raftlock.server.lock.Handover;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
@@ -150,7 +151,10 @@ final class ModelRecalls {
                         reserved.sinceMillis(),
                         Math.min(endMillis, reserved.deadlineMillis()),
                         SpareTokens.NONE,
-                        reserved.handover()));
+                        new Handover(
+                                reserved.handover().client(),
+                                reserved.handover().minEndMillis(),
+                                null)));
     }
 
     private void recall(Grant hold, long graceEndMillis, String reason) {

@@ -50,12 +50,22 @@ final class MutatedServer extends ReloadingLoader {
 
     /** Runs one schedule, and returns what it found. */
     Optional<String> run(Narrowed schedules, long seed) throws ReflectiveOperationException {
+        return invoke("runHere", schedules, seed);
+    }
+
+    /** Runs one load, and returns what it found. */
+    Optional<String> run(Load load, long seed) throws ReflectiveOperationException {
+        return invoke("loadHere", load, seed);
+    }
+
+    private Optional<String> invoke(String method, Enum<?> input, long seed)
+            throws ReflectiveOperationException {
         try {
             Method run =
                     loadClass(MutatedServer.class.getName())
-                            .getDeclaredMethod("runHere", String.class, long.class);
+                            .getDeclaredMethod(method, String.class, long.class);
             run.setAccessible(true); // One package in two loaders is two packages.
-            run.invoke(null, schedules.name(), seed);
+            run.invoke(null, input.name(), seed);
             return Optional.empty();
         } catch (InvocationTargetException found) {
             Throwable cause = found.getCause();
@@ -68,5 +78,9 @@ final class MutatedServer extends ReloadingLoader {
 
     static void runHere(String schedules, long seed) {
         Simulation.run(Narrowed.valueOf(schedules).schedule(seed));
+    }
+
+    static void loadHere(String load, long seed) {
+        Load.valueOf(load).run(seed);
     }
 }

@@ -52,14 +52,11 @@ class PlantedRuleBugsTest {
         DEFERRED_GRANTS_ARE_FORGOTTEN(
                 Check.WAITS_END, "lock/Locks", "deferred.add(now.name());", ""),
         NOBODY_PASSES_A_SET(
-                Check.SETS, "lock/SetPassing", "return !sets.isEmpty();", "return false;"),
+                Check.SETS, "lock/SetPassing", "return !passed.isEmpty();", "return false;"),
         A_SET_IS_PASSED_WITHOUT_END(
-                Check.STARVATION, "lock/SetPassing", "counted.forEach(passes::put);", ""),
+                Check.STARVATION, "lock/SetPassing", "passed.forEach(passes::put);", ""),
         A_PASS_THAT_WAS_PUT_OFF_NEVER_COMES(
-                Check.SETS,
-                "lock/SetPasses",
-                "clockMillis < before.lastPassMillis() + pauseMillis",
-                "true");
+                Check.SETS, "lock/SetRounds", "clockMillis >= endMillis(round)", "false");
 
         private final Check check;
         private final String file;

@@ -237,6 +237,7 @@ final class Program {
                 case FORCED -> world.count(Feature.FORCED_RELEASE);
                 case LEASE_RAN_OUT, SESSION_EXPIRED -> world.count(Feature.SESSION_LOST);
                 case CLIENT_CLOSED -> expect(isClosing, failure);
+
                 case SESSION_CLOSED, NO_LONGER_HELD -> {}
             }
         } else if (failure instanceof LockRefusedException refused) {
@@ -282,7 +283,7 @@ final class Program {
     }
 
     private static void expect(boolean isDocumented, Throwable failure) {
-        if (!isDocumented) {
+        if (!isDocumented && !ClientProcess.InjectedError.isCauseOf(failure)) {
             throw Violation.of(failure);
         }
     }

@@ -16,8 +16,8 @@ class RepeatabilityTest {
     @Test
     void theSameScheduleDoesTheSameAgain() {
         for (long seed = 1; seed <= Effort.scale(20); seed++) {
-            assertThat(Simulation.run(Schedule.of(seed)))
-                    .isEqualTo(Simulation.run(Schedule.of(seed)));
+            assertThat(Simulation.run(Schedule.withTraits(seed)))
+                    .isEqualTo(Simulation.run(Schedule.withTraits(seed)));
         }
     }
 

@@ -19,7 +19,49 @@ import java.util.stream.Stream;
  * @param workload what the clients do
  */
 record Schedule(
-        long seed, int nodes, int clients, int locks, Workload workload, List<Fault> faults) {
+        long seed,
+        int nodes,
+        int clients,
+        int locks,
+        Workload workload,
+        List<Fault> faults,
+        Set<Trait> traits) {
+    /** What a run may have beside its workload. */
+    enum Trait {
+        /** Page sizes and caps are 1 to 3. */
+        TINY_LIMITS,
+        /** HTTP and Redis callers use the same locks. */
+        GATEWAYS,
+        /** Now and then, an Error is thrown somewhere on a client's loop. */
+        CLIENT_ERRORS,
+        /** Frames and entries are never late by chance, so that delays can be judged. */
+        PUNCTUAL
+    }
+
+    Schedule(long seed, int nodes, int clients, int locks, Workload workload, List<Fault> faults) {
+        this(seed, nodes, clients, locks, workload, faults, Set.of());
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Draws a schedule with traits. */
+    static Schedule withTraits(long seed) {
+        Schedule plain = of(seed);
+        Chance chance = new Chance(~seed);
+        Set<Trait> traits = EnumSet.of(Trait.TINY_LIMITS, Trait.GATEWAYS, Trait.CLIENT_ERRORS);
+        traits.removeIf(trait -> chance.percent(70));
+        return new Schedule(
+                plain.seed,
+                plain.nodes,
+                plain.clients,
+                plain.locks,
+                plain.workload,
+                plain.faults,
+                traits);
+    }
+
     enum Workload {
         /** Mutexes and stripes are acquired and released. */
         MUTEXES(0, 0, 20, 10),

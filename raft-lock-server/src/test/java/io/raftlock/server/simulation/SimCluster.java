@@ -2,6 +2,7 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
@@ -37,6 +38,8 @@ final class SimCluster {
     final Chance chance;
     final SimNetwork network;
     final History history;
+    final InternalLimits limits;
+    private final boolean isPunctual;
     final List<SimNode> nodes = new ArrayList<>();
     private final Beliefs beliefs;
 
@@ -69,13 +72,19 @@ final class SimCluster {
         timeline = world.timeline;
         chance = world.chance;
         history = world.history;
+        limits = world.limits;
+        isPunctual = world.isPunctual();
         beliefs = world.beliefs;
         network = new SimNetwork(world, this);
-        upgradedAtNanos = chance.percent(85) ? 0 : chance.millisBetween(0, 12_000);
+        upgradedAtNanos = isPunctual || chance.percent(85) ? 0 : chance.millisBetween(0, 12_000);
         for (int id = 1; id <= world.schedule.nodes(); id++) {
             nodes.add(new SimNode("node-" + id + ":7401", this));
         }
         watch();
+    }
+
+    boolean isLate(double percent) {
+        return !isPunctual && chance.percent(percent);
     }
 
     String[] addresses() {
@@ -113,7 +122,7 @@ final class SimCluster {
         // What a deposed leader appends stays on its own disk, and is never committed.
         if (leads(proposed.by, proposed.term)) {
             tail.add(proposed);
-            commitLater(proposed, chance.millisBetween(0.2, chance.percent(3) ? 900 : 8));
+            commitLater(proposed, chance.millisBetween(0.2, isLate(3) ? 900 : 8));
         }
     }
 

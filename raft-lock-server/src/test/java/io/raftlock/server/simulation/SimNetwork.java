@@ -31,7 +31,7 @@ final class SimNetwork {
         this.cluster = cluster;
         timeline = world.timeline;
         chance = world.chance;
-        troublePercent = chance.oneOf(List.of(0.2, 1.0, 4.0));
+        troublePercent = world.isPunctual() ? 0 : chance.oneOf(List.of(0.2, 1.0, 4.0));
     }
 
     void beLossy(long millis) {
@@ -101,6 +101,7 @@ final class SimNetwork {
 
         @Override
         public void send(RequestFrame sent) {
+            client.mayFail();
             RequestFrame frame = Bytes.written(sent);
             timeline.trace(this, "sends", frame);
             toNode.send(

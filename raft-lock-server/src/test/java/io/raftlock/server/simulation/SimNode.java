@@ -74,7 +74,7 @@ final class SimNode implements ReplicatedLog {
         leaderAddress = "";
         catchingUp = false;
         load(saved);
-        service = new VirtualNode<>(address, this, new LateTimers(timers));
+        service = new VirtualNode<>(address, this, new LateTimers(timers), cluster.limits);
     }
 
     private final class LateTimers implements Scheduler {
@@ -220,7 +220,7 @@ final class SimNode implements ReplicatedLog {
         if (!catchingUp && !down) {
             catchingUp = true;
             engine.schedule(
-                    this::catchUp, chance.millisBetween(0.5, chance.percent(5) ? 1_500 : 200));
+                    this::catchUp, chance.millisBetween(0.5, cluster.isLate(5) ? 1_500 : 200));
         }
     }
 
@@ -395,7 +395,7 @@ final class SimNode implements ReplicatedLog {
             long gatherNanos = chance.percent(50) ? cluster.stalledForNanos() : 0;
             engine.schedule(
                     this::flush,
-                    gatherNanos + chance.millisBetween(0, chance.percent(3) ? 300 : 5));
+                    gatherNanos + chance.millisBetween(0, cluster.isLate(3) ? 300 : 5));
         }
         batch.add(command, verdict);
         return true;

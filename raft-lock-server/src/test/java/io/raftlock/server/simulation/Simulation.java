@@ -27,6 +27,7 @@ final class Simulation {
     private final Schedule schedule;
     private final SimCluster cluster;
     private final SimOperator operator;
+    private final List<GatewayUser> gatewayUsers = new ArrayList<>();
 
     /** All that were ever started. */
     private final List<Program> programs = new ArrayList<>();
@@ -62,6 +63,9 @@ final class Simulation {
         for (int client = 0; client < schedule.clients(); client++) {
             running.add(startProgram());
         }
+        if (schedule.has(Schedule.Trait.GATEWAYS)) {
+            startGatewayUsers();
+        }
         long at = 500;
         for (Fault fault : schedule.faults()) {
             at += fault.afterMillis();
@@ -73,6 +77,9 @@ final class Simulation {
         while (timeline.nowNanos() < TimeUnit.MILLISECONDS.toNanos(at + AFTER_FAULTS_MILLIS)) {
             runFor(CHECK_MILLIS);
             for (int client = 0; client < running.size(); client++) {
+                if (schedule.has(Schedule.Trait.CLIENT_ERRORS) && world.chance.percent(4)) {
+                    running.get(client).process.failSoon();
+                }
                 if (running.get(client).isDenied()) {
                     replace(client).close();
                 }
@@ -85,6 +92,19 @@ final class Simulation {
                 world.history.grants(),
                 timeline.nowNanos(),
                 world.exercised);
+    }
+
+    private void startGatewayUsers() {
+        SimGateways gateways = new SimGateways(world, cluster);
+        GatewayUser.Habits habits =
+                new GatewayUser.Habits(
+                        () -> List.of(world.chance.oneOf(world.locks)),
+                        () -> world.chance.between(5, world.chance.percent(30) ? 100 : 3_000),
+                        70,
+                        () -> {});
+        gatewayUsers.add(new HttpUser(gateways, habits));
+        gatewayUsers.add(new RedisUser(gateways, habits, 1_000));
+        gatewayUsers.forEach(GatewayUser::next);
     }
 
     private void runFor(long millis) {
@@ -145,6 +165,7 @@ final class Simulation {
     private void finish() {
         cluster.heal();
         programs.forEach(Program::finish);
+        gatewayUsers.forEach(GatewayUser::finish);
         await("a call has not ended", () -> programs.stream().allMatch(Program::isIdle));
         // While the sessions last: their end would also end what a client has forgotten.
         await("a lock is left", () -> world.history.state().locks().isEmpty());

@@ -25,6 +25,7 @@ import java.util.Map;
  */
 class SimulationTest {
     private static final int MAX_FAILURES = 20;
+    private static final int SEEDS_PER_LOAD = 5;
     private static final int SCHEDULES_PER_LINE = 1_000;
 
     /** Fewer schedules may miss a rare feature. */
@@ -41,8 +42,9 @@ class SimulationTest {
     void randomFaultsBreakNoPromise() {
         Long only = Long.getLong("simulation.seed");
         if (only != null) {
-            System.out.println(only + ": " + Schedule.of(only));
-            System.out.println(Simulation.run(Schedule.of(only)));
+            System.out.println(only + ": " + Schedule.withTraits(only));
+            System.out.println(Simulation.run(Schedule.withTraits(only)));
+            runLoad(only);
             return;
         }
         long schedules = Long.getLong("simulation.schedules", Effort.scale(500));
@@ -63,7 +65,8 @@ class SimulationTest {
 
     private void run(long seed) {
         try {
-            Simulation.Result result = Simulation.run(Schedule.of(seed));
+            Simulation.Result result = Simulation.run(Schedule.withTraits(seed));
+            runLoad(seed);
             steps += result.steps();
             entries += result.entries();
             grants += result.grants();
@@ -74,6 +77,13 @@ class SimulationTest {
             String failure = "seed %d: %.400s".formatted(seed, violation.getMessage());
             failures.add(failure);
             System.out.println("simulation: " + failure);
+        }
+    }
+
+    private static void runLoad(long seed) {
+        if (seed % SEEDS_PER_LOAD == 0) {
+            List<Load> loads = List.of(Load.values());
+            loads.get(Math.floorMod(seed / SEEDS_PER_LOAD, loads.size())).run(seed);
         }
     }
 

@@ -41,7 +41,11 @@ class SnapshotEquivalenceTest {
             Entry entry =
                     index == 1
                             ? raise(Snapshot.RECALLS_FORMAT)
-                            : index == upgradeIndex ? raise(Snapshot.LIFETIMES_FORMAT) : log.next();
+                            : index == upgradeIndex
+                                    ? raise(Snapshot.LIFETIMES_FORMAT)
+                                    : index == upgradeIndex + 1 + seed % 50
+                                            ? raise(Snapshot.NESTING_FORMAT)
+                                            : log.next();
             Applied effect = steady.apply(index, entry);
             Snapshot state = steady.snapshot();
             String where = "seed " + seed + ", entry " + index;

@@ -1,10 +1,12 @@
 package io.raftlock.server.simulation;
 
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.memory.MemoryLog;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 public final class VirtualNode<L extends ReplicatedLog> {
     private final String address;
     private final L log;
+    private final InternalLimits limits;
     private final Scheduler scheduler;
     private final NodeClock clock;
     private final LockService service;
@@ -38,6 +41,11 @@ public final class VirtualNode<L extends ReplicatedLog> {
 
     /** The log has to report to {@link #events}, and to stamp entries by {@link #clusterMillis}. */
     public VirtualNode(String address, L log, Scheduler scheduler) {
+        this(address, log, scheduler, InternalLimits.STANDARD);
+    }
+
+    VirtualNode(String address, L log, Scheduler scheduler, InternalLimits limits) {
+        this.limits = limits;
         this.address = address;
         this.log = log;
         this.scheduler = scheduler;
@@ -201,6 +209,16 @@ public final class VirtualNode<L extends ReplicatedLog> {
     }
 
     private final class Facts implements NodeFacts, Administration {
+        @Override
+        public InternalLimits limits() {
+            return limits;
+        }
+
+        @Override
+        public KeyLimits keyLimits() {
+            return new KeyLimits(10_000, false);
+        }
+
         @Override
         public Response welcome(int version) {
             return new Response.Welcome(version, address);

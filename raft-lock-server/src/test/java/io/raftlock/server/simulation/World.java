@@ -1,6 +1,7 @@
 package io.raftlock.server.simulation;
 
 import io.raftlock.client.DetachedHold;
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.LockName;
 
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ final class World {
     final History history = new History();
     final Beliefs beliefs = new Beliefs(this);
     final BatonThreads threads;
+    final InternalLimits limits;
 
     /** Whether most programs say little. */
     final boolean isQuiet;
@@ -39,6 +41,15 @@ final class World {
     World(Schedule schedule) {
         this.schedule = schedule;
         chance = new Chance(schedule.seed());
+        limits =
+                schedule.has(Schedule.Trait.TINY_LIMITS)
+                        ? new InternalLimits(
+                                tiny(),
+                                tiny(),
+                                tiny(),
+                                tiny(),
+                                isPunctual() ? InternalLimits.STANDARD.cachedLocks() : tiny())
+                        : InternalLimits.STANDARD;
         isQuiet = chance.percent(20);
         threads = new BatonThreads(timeline, chance);
         // These are also the names of the stripes of "lock".
@@ -51,6 +62,14 @@ final class World {
     /** Whether callers use local hand-off. Then they do less of what interrupts it. */
     boolean handsOff() {
         return schedule.workload() == Schedule.Workload.HAND_OFFS;
+    }
+
+    private int tiny() {
+        return (int) chance.between(1, 3);
+    }
+
+    boolean isPunctual() {
+        return schedule.has(Schedule.Trait.PUNCTUAL);
     }
 
     void count(Feature feature) {

@@ -19,13 +19,13 @@ class IoThreadsTest {
     @Test
     void clientsShareThreadsUntilTheLastHasLeft() throws InterruptedException {
         IoThreads threads = new IoThreads(1);
-        EventLoop first = threads.join();
-        assertThat(threads.join()).isSameAs(first);
+        EventLoop first = threads.join().liveLoop();
+        assertThat(threads.join().liveLoop()).isSameAs(first);
         threads.leave();
         assertThat(first.isShuttingDown()).isFalse();
         threads.leave();
         first.terminationFuture().sync();
-        EventLoop next = threads.join();
+        EventLoop next = threads.join().liveLoop();
         assertThat(next.isShuttingDown()).isFalse();
         threads.leave();
     }

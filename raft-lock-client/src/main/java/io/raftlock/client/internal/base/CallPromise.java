@@ -13,6 +13,9 @@ public final class CallPromise<T> {
     private final AtomicReference<@Nullable Object> settled = new AtomicReference<>();
     private final Runnable wake;
 
+    /** Set before any other thread has the promise. */
+    private Runnable afterSettling = () -> {};
+
     /** The thread that throws the exception also creates it, for its stack trace. */
     private record Failure(Supplier<? extends RuntimeException> exception) {}
 
@@ -56,17 +59,37 @@ public final class CallPromise<T> {
 
     /** Gives up the call; false if it was settled before. */
     public boolean giveUp() {
-        return settled.compareAndSet(null, GivenUp.GIVEN_UP);
+        boolean first = settled.compareAndSet(null, GivenUp.GIVEN_UP);
+        if (first) {
+            afterSettling.run();
+        }
+        return first;
+    }
+
+    /** Sets what runs once the caller has been woken, or has given up. */
+    void afterSettling(Runnable task) {
+        afterSettling = task;
+    }
+
+    void wakeAgain() {
+        if (settled.get() != GivenUp.GIVEN_UP) {
+            wake.run();
+        }
     }
 
     public boolean isSettled() {
         return settled.get() != null;
     }
 
+    public boolean hasValue() {
+        return settled.get() instanceof Value<?>;
+    }
+
     private boolean settle(Object result) {
         boolean first = settled.compareAndSet(null, result);
         if (first) {
             wake.run();
+            afterSettling.run();
         }
         return first;
     }

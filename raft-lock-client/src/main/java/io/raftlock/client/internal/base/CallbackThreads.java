@@ -1,8 +1,6 @@
 package io.raftlock.client.internal.base;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Queue;
@@ -17,6 +15,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Runs callbacks on one thread while they are short, since waking another thread costs more than
@@ -25,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * thread.
  */
 public final class CallbackThreads implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(CallbackThreads.class);
+    private static final ClientLog LOG = new ClientLog(CallbackThreads.class);
     private static final long IDLE_SECONDS = 10;
 
     /** Interval between two checks for blocked runners, while callbacks wait. */
@@ -42,6 +41,7 @@ public final class CallbackThreads implements Executor {
     private final ScheduledThreadPoolExecutor timer;
 
     private final ThreadPoolExecutor pool;
+    private final Predicate<Runnable> spare;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
     /** Runners that will take the next callbacks: all except those found blocked. */
@@ -58,6 +58,14 @@ public final class CallbackThreads implements Executor {
     private volatile boolean isOutOfThreads;
 
     public CallbackThreads(ThreadFactory factory) {
+        this(factory, task -> false);
+    }
+
+    /**
+     * @param spare runs a task for which no thread can be started, and returns whether it does
+     */
+    CallbackThreads(ThreadFactory factory, Predicate<Runnable> spare) {
+        this.spare = spare;
         pool =
                 new ThreadPoolExecutor(
                         0,
@@ -102,13 +110,16 @@ public final class CallbackThreads implements Executor {
     }
 
     private boolean startRunner() {
-        CallbackRunner runner = new CallbackRunner(waiting, serving, this::runnerEnded);
+        CallbackRunner runner = new CallbackRunner(waiting, serving, this::resume);
         serving.add(runner);
         newest = runner;
         try {
             pool.execute(runner);
             return true;
         } catch (Error noThread) {
+            if (spare.test(runner)) {
+                return true;
+            }
             isOutOfThreads = true;
             serving.remove(runner);
             if (hasWarned.compareAndSet(false, true)) {
@@ -119,16 +130,6 @@ public final class CallbackThreads implements Executor {
             }
             scheduleCheck(isCheckDue, OUT_OF_THREADS_MILLIS);
             return false;
-        }
-    }
-
-    /**
-     * A runner has ended. A callback that came after its last look at the queue found it still
-     * serving, and started no other.
-     */
-    private void runnerEnded() {
-        if (!waiting.isEmpty() && serving.isEmpty()) {
-            boolean unused = startRunner();
         }
     }
 
@@ -176,6 +177,16 @@ public final class CallbackThreads implements Executor {
             missing--;
         }
         scheduleCheck(isCheckDue, CHECK_MILLIS);
+    }
+
+    /**
+     * Serves callbacks that were left waiting for lack of memory or threads, or because they came
+     * after a runner's last look at the queue and found it still serving.
+     */
+    void resume() {
+        if (!waiting.isEmpty() && serving.isEmpty()) {
+            boolean unused = startRunner();
+        }
     }
 
     /** From now on, threads end as soon as they are idle. */

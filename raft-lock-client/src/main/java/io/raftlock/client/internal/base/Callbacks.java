@@ -1,8 +1,6 @@
 package io.raftlock.client.internal.base;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the session and of elections have threads of their own.
  */
 public final class Callbacks {
-    private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+    private static final ClientLog LOG = new ClientLog(Callbacks.class);
 
     private final Loop loop;
     private final CallbackThreads ownThreads;
@@ -31,9 +29,14 @@ public final class Callbacks {
 
     public Callbacks(Loop loop, String threadName, @Nullable Executor usersExecutor) {
         this.loop = loop;
-        ownThreads = new CallbackThreads(task -> ClientThreads.daemon(threadName, task));
+        ownThreads =
+                new CallbackThreads(
+                        task -> ClientThreads.daemon(threadName, task),
+                        LossWatcher.SHARED::runOnSpareThread);
         eventThreads =
-                new CallbackThreads(task -> ClientThreads.daemon(threadName + "-event", task));
+                new CallbackThreads(
+                        task -> ClientThreads.daemon(threadName + "-event", task),
+                        LossWatcher.SHARED::runOnSpareThread);
         this.usersExecutor = usersExecutor;
     }
 
@@ -60,23 +63,41 @@ public final class Callbacks {
         if (gathered.size() == 1) {
             try {
                 loop.execute(this::handOverGathered);
-            } catch (RejectedExecutionException | Error closed) {
+            } catch (RejectedExecutionException closed) {
                 handOverGathered();
             }
         }
     }
 
-    private void handOverGathered() {
-        List<Guarded> batch = gathered;
-        gathered = new ArrayList<>();
-        if (usersExecutor == null) {
-            ownThreads.executeAll(batch);
-        } else {
-            batch.forEach(this::handOver);
+    /** Hands over what the loop has gathered. Can be repeated if it throws. Loop thread. */
+    public void handOverGathered() {
+        if (gathered.isEmpty()) {
+            return;
         }
+        if (usersExecutor == null) {
+            ownThreads.executeAll(gathered);
+        } else {
+            gathered.forEach(this::handOver);
+        }
+        gathered = new ArrayList<>();
+    }
+
+    /** Serves callbacks that were left waiting for lack of memory or threads. */
+    public void resume() {
+        eventThreads.resume();
+        ownThreads.resume();
     }
 
     private void handOver(Guarded guarded) {
+        if (usersExecutor != null && ClientThreads.isCurrent()) {
+            // The executor is application code too, and may block when it is full.
+            guarded.threads.execute(() -> submit(guarded));
+        } else {
+            submit(guarded);
+        }
+    }
+
+    private void submit(Guarded guarded) {
         Executor executor = usersExecutor == null ? guarded.threads : usersExecutor;
         try {
             executor.execute(guarded);

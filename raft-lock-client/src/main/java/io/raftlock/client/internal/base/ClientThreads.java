@@ -11,8 +11,22 @@ import java.security.PrivilegedAction;
 public final class ClientThreads {
     private ClientThreads() {}
 
+    /** Marks the threads that the client has created. */
+    public interface Own {}
+
+    private static final class Daemon extends Thread implements Own {
+        Daemon(String name, Runnable task) {
+            super(rootGroup(), task, name, 0, false);
+        }
+    }
+
     public static Thread daemon(String name, Runnable task) {
-        return isolated(() -> new Thread(rootGroup(), task, name, 0, false));
+        return isolated(() -> new Daemon(name, task));
+    }
+
+    /** Whether the caller is a thread of the client, which the application must not block. */
+    public static boolean isCurrent() {
+        return Thread.currentThread() instanceof Own;
     }
 
     /**

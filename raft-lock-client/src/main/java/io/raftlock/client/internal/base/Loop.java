@@ -64,6 +64,18 @@ public interface Loop {
         }
     }
 
+    /** Has another thread check something until {@link #unwatch}. Any thread. */
+    default void watch(LossWatcher.Watch watch) {}
+
+    default void unwatch(LossWatcher.Watch watch) {}
+
+    /**
+     * Replaces the loop's thread if it has died. Its tasks and timers are lost. For a watch.
+     *
+     * @param died runs before any task can reach the new thread
+     */
+    default void replaceDeadThread(Runnable died) {}
+
     /** A scheduled task. */
     interface Timer {
         Timer NONE = () -> {};

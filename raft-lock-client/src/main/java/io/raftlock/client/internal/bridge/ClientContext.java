@@ -1,9 +1,8 @@
 package io.raftlock.client.internal.bridge;
 
-import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.internal.base.Callbacks;
 import io.raftlock.client.internal.base.Durations;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.link.Endpoints;
 
 import java.time.Duration;
@@ -12,12 +11,10 @@ import java.time.Duration;
 public record ClientContext(
         ClientSettings settings,
         Platform platform,
+        SupervisedLoop loop,
         Callbacks callbacks,
         ClientMetrics metrics,
         Endpoints endpoints) {
-    public Loop loop() {
-        return platform.loop();
-    }
 
     /** Returns the time on the loop's clock at which a request that begins now times out. */
     public long requestDeadline() {
@@ -25,11 +22,14 @@ public record ClientContext(
     }
 
     /** Returns the exception of a request that has timed out. */
-    public ClusterUnavailableException unavailable() {
+    public RuntimeException unavailable() {
         return unavailable(settings.requestTimeout());
     }
 
-    public ClusterUnavailableException unavailable(Duration tried) {
-        return Errors.unavailable(tried, endpoints.failures());
+    public RuntimeException unavailable(Duration tried) {
+        Throwable failure = loop.generation().failure();
+        return failure != null
+                ? Errors.internalError(failure)
+                : Errors.unavailable(tried, endpoints.failures());
     }
 }

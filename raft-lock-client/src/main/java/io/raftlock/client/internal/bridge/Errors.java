@@ -142,6 +142,17 @@ public final class Errors {
                 "an internal error of the client ended this call: " + cause, cause);
     }
 
+    /** For a call that was sent before the client failed. */
+    public static OutcomeUnknownException failedAfterSending(Throwable cause) {
+        OutcomeUnknownException thrown =
+                ApiAccess.get()
+                        .outcomeUnknown(
+                                "an internal error of the client ended this call, which may have taken effect: %s; any lock that it acquired is freed when the session expires"
+                                        .formatted(cause));
+        thrown.initCause(cause);
+        return thrown;
+    }
+
     public static OutcomeUnknownException releaseFailed(LockName name, Throwable cause) {
         OutcomeUnknownException thrown =
                 ApiAccess.get()

@@ -7,23 +7,25 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.Diagnostics;
 import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -31,10 +33,11 @@ import java.util.function.Function;
  * which need not be there. Any thread.
  */
 public final class MicrometerMetrics implements ClientMetrics {
-    private static final Logger LOG = LoggerFactory.getLogger(MicrometerMetrics.class);
+    private static final ClientLog LOG = new ClientLog(MicrometerMetrics.class);
     private static final String PREFIX = "raftlock.client.";
     private static final String CONNECTED = PREFIX + "connected";
     private static final String CLIENT = "client";
+    private static final int MAX_WAITING_UPDATES = 100_000;
 
     private final MeterRegistry registry;
     private final Function<? super String, String> lockTag;
@@ -46,6 +49,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     private final AtomicInteger cached = new AtomicInteger();
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final Diagnostics updates = new Diagnostics("raft-lock-metrics", MAX_WAITING_UPDATES);
     private boolean isClosed;
 
     /**
@@ -153,10 +157,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     @Override
     public void acquired(LockRequest lock, Outcome outcome, long nanos) {
         waiting.decrementAndGet();
-        LockMeters found = metersOf(lock);
-        if (found != null) {
-            record(found.acquires.get(outcome), nanos);
-        }
+        update(lock, found -> record(found.acquires.get(outcome), nanos));
     }
 
     @Override
@@ -171,18 +172,12 @@ public final class MicrometerMetrics implements ClientMetrics {
 
     @Override
     public void cacheHit(LockRequest lock) {
-        LockMeters found = metersOf(lock);
-        if (found != null) {
-            found.cacheHits.increment();
-        }
+        update(lock, found -> found.cacheHits.increment());
     }
 
     @Override
     public void heldFor(LockRequest lock, long nanos) {
-        LockMeters found = metersOf(lock);
-        if (found != null) {
-            record(found.holds, nanos);
-        }
+        update(lock, found -> record(found.holds, nanos));
     }
 
     private static void record(@Nullable Timer timer, long nanos) {
@@ -193,11 +188,11 @@ public final class MicrometerMetrics implements ClientMetrics {
 
     @Override
     public void lost(LockRequest lock, LossReason reason) {
-        LockMeters found = metersOf(lock);
-        Counter counter = found == null ? null : found.losses.get(reason);
-        if (counter != null) {
-            counter.increment();
-        }
+        update(
+                lock,
+                found ->
+                        Optional.ofNullable(found.losses.get(reason))
+                                .ifPresent(Counter::increment));
     }
 
     @Override
@@ -205,17 +200,20 @@ public final class MicrometerMetrics implements ClientMetrics {
         connected.set(isConnected ? 1 : 0);
     }
 
-    /** Returns null if there are none: whatever the program's code does, its locks must work. */
-    private @Nullable LockMeters metersOf(LockRequest lock) {
+    private void update(LockRequest lock, Consumer<LockMeters> change) {
+        updates.run(() -> updateNow(lock, change));
+    }
+
+    /** Whatever the application's code throws, its locks must work. */
+    private void updateNow(LockRequest lock, Consumer<LockMeters> change) {
         try {
             String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));
             LockMeters found = locks.get(tag);
-            return found == null ? addMeters(tag) : found;
+            Optional.ofNullable(found == null ? addMeters(tag) : found).ifPresent(change);
         } catch (RuntimeException | Error thrown) {
             if (hasWarned.compareAndSet(false, true)) {
                 LOG.warn("the lock \"{}\" has no meters", lock.name(), thrown);
             }
-            return null;
         }
     }
 

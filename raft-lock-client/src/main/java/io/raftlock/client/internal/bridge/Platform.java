@@ -7,6 +7,7 @@ import io.raftlock.client.internal.link.IoThreads;
 import io.raftlock.client.internal.link.NettyLoop;
 import io.raftlock.client.internal.link.NettyTransport;
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.tls.Reloaded;
 import io.raftlock.tls.TlsClient;
 
@@ -38,7 +39,8 @@ public record Platform(
         String threadName,
         String host,
         long pid,
-        Runnable releaseResources) {
+        Runnable releaseResources,
+        InternalLimits limits) {
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
     /**
@@ -64,6 +66,7 @@ public record Platform(
                 () -> {
                     transport.shutDown();
                     background.shutDown();
-                });
+                },
+                InternalLimits.STANDARD);
     }
 }

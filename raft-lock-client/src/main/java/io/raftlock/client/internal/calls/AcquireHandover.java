@@ -4,7 +4,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.internal.base.CallPromise;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientMetrics;
 import io.raftlock.client.internal.bridge.Errors;
@@ -33,7 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class AcquireHandover {
     private final ClientContext context;
-    private final Loop loop;
+    private final SupervisedLoop loop;
     private final AcquireRouter router;
     private final RoundTrip roundTrip;
     private final OpenCalls openCalls;
@@ -80,7 +80,7 @@ final class AcquireHandover {
             return;
         }
         try {
-            call.begin(loop, () -> router.acquire(call));
+            call.begin(loop, call.promise(), () -> router.acquire(call));
         } catch (RejectedExecutionException closed) {
             call.fail(Errors::closed);
         } catch (Error noThread) {

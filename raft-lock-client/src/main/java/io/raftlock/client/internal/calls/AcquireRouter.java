@@ -26,7 +26,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private final Loop loop;
     private final Outage outage;
     private final LocalHolds localHolds;
-    private final SessionKeeper keeper;
+    private volatile SessionKeeper keeper;
 
     /** Work that closing waits for, and that may need take-ups. Any thread. */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
@@ -48,7 +48,14 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         keeper = new SessionKeeper(context, this);
     }
 
-    /** Any thread. */
+    /** Starts again without calls or session, after a failure of the client. */
+    public void restart() {
+        localHolds.restart();
+        outage.end();
+        keeper = keeper.restart();
+    }
+
+    /** Returns the keeper, which a restart replaces. Any thread. */
     public SessionKeeper keeper() {
         return keeper;
     }

@@ -108,6 +108,9 @@ public final class AsyncAcquires {
             } catch (RuntimeException failure) {
                 future.completeExceptionally(failure);
                 return;
+            } catch (OutOfMemoryError full) {
+                future.completeExceptionally(holds.giveUpSession(full));
+                return;
             }
             if (!future.complete(value)) {
                 grant.ifPresent(AsyncAcquires::releaseUnwanted);

@@ -22,6 +22,7 @@ public final class BlockingAcquires {
     private final Loop loop;
     private final AcquireHandover handover;
     private final HoldCalls holds;
+    private final Nesting nesting = new Nesting();
 
     BlockingAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
         this.context = context;
@@ -33,7 +34,7 @@ public final class BlockingAcquires {
     /** Takes up a detached hold; empty if it is over or somebody else has. */
     public Optional<LockGrant> takeUp(AcquireSpec spec) {
         AcquireCall call = askOnce(spec);
-        Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
+        Optional<Hold> hold = received(call);
         if (hold.isEmpty() && call.promise().get().isPresent()) {
             // Its maxHold was over before this thread ran. A cancel restores the reservation.
             handover.cancel(call);
@@ -60,7 +61,7 @@ public final class BlockingAcquires {
 
     /** Tries once, without waiting in the queue and regardless of interrupts. */
     public Optional<Hold> tryOnce(AcquireSpec spec) {
-        return AcquireHandover.stillHeld(askOnce(spec).promise());
+        return received(askOnce(spec));
     }
 
     /** Returns the call once the cluster has settled it. */
@@ -86,6 +87,7 @@ public final class BlockingAcquires {
                 handover.newCall(
                         spec, handover.waitModeFor(nanos), CallPromise.forThisThread(loop), null);
         handover.reportOutage(call, nanos);
+        nesting.begin(call);
         handover.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
         if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
@@ -95,7 +97,7 @@ public final class BlockingAcquires {
         if (!handover.giveUp(
                 call,
                 isInterrupted ? ClientMetrics.Outcome.CANCELLED : ClientMetrics.Outcome.TIMEOUT)) {
-            return AcquireHandover.stillHeld(call.promise());
+            return received(call);
         }
         if (isInterrupted) {
             throw new InterruptedException();
@@ -119,14 +121,24 @@ public final class BlockingAcquires {
         call.promise().awaitInterruptibly(loop, deadline + RoundTrip.LONGEST_GRACE_NANOS);
     }
 
-    private static Hold granted(AcquireCall call) {
-        return AcquireHandover.stillHeld(call.promise())
-                .orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
+    private Optional<Hold> received(AcquireCall call) {
+        try {
+            Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
+            hold.ifPresent(nesting::acquired);
+            return hold;
+        } catch (OutOfMemoryError full) {
+            throw holds.giveUpSession(full);
+        }
+    }
+
+    private Hold granted(AcquireCall call) {
+        return received(call).orElseThrow(() -> AcquireHandover.endedEarly(call.name()));
     }
 
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {
         loop.requireOffLoop();
         AcquireCall call = handover.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
+        nesting.begin(call);
         handover.submit(call);
         return call;
     }

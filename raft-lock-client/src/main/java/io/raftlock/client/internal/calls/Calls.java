@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.calls;
 
 import io.raftlock.client.internal.bridge.ClientContext;
+import io.raftlock.client.internal.hold.WatchedHolds;
 
 /** Everything that the threads of an application can ask of a client. */
 public record Calls(
@@ -10,15 +11,15 @@ public record Calls(
         HoldCalls holds,
         Queries queries,
         Commands commands) {
-    public static Calls of(ClientContext context, AcquireRouter router) {
+    public static Calls of(ClientContext context, AcquireRouter router, WatchedHolds watched) {
         AcquireHandover handover = new AcquireHandover(context, router);
-        HoldCalls holds = new HoldCalls(context, router);
+        HoldCalls holds = new HoldCalls(context, router, watched);
         return new Calls(
                 context,
                 new BlockingAcquires(context, handover, holds),
                 new AsyncAcquires(context, handover, holds),
                 holds,
-                new Queries(context, router.keeper()),
-                new Commands(context, router.keeper()));
+                new Queries(context, router),
+                new Commands(context, router));
     }
 }

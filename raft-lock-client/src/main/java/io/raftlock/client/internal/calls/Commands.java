@@ -4,12 +4,11 @@ import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.internal.base.CallPromise;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.request.CommandCall;
 import io.raftlock.client.internal.request.NumberedRequest;
-import io.raftlock.client.internal.session.SessionKeeper;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -20,14 +19,14 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** Changes what no session owns: permits of semaphores, and latches. Any thread. */
 public final class Commands {
-    private final Loop loop;
+    private final SupervisedLoop loop;
     private final ClientContext context;
-    private final SessionKeeper keeper;
+    private final AcquireRouter router;
 
-    Commands(ClientContext context, SessionKeeper keeper) {
+    Commands(ClientContext context, AcquireRouter router) {
         this.loop = context.loop();
         this.context = context;
-        this.keeper = keeper;
+        this.router = router;
     }
 
     /**
@@ -88,7 +87,10 @@ public final class Commands {
         loop.requireOffLoop();
         CommandCall call = new CommandCall(name, request, CallPromise.forThisThread(loop));
         try {
-            call.begin(loop, () -> keeper.asyncReleases().afterOutstanding(call, () -> send(call)));
+            call.begin(
+                    loop,
+                    call.promise(),
+                    () -> router.keeper().asyncReleases().afterOutstanding(call, () -> send(call)));
             call.promise().await(loop, context.requestDeadline());
             if (call.promise().giveUp()) {
                 throw withdraw(call) ? context.unavailable() : Errors.commandUnconfirmed(name);
@@ -100,7 +102,7 @@ public final class Commands {
     }
 
     private void send(CommandCall call) {
-        call.runOrFail(() -> keeper.command(call));
+        call.runOrFail(() -> router.keeper().command(call));
     }
 
     /** Returns the time by the client's clock, which tests replace. */
@@ -113,7 +115,7 @@ public final class Commands {
         CallPromise<Boolean> withdrawn = CallPromise.forThisThread(loop);
         loop.execute(
                 () -> {
-                    keeper.asyncReleases().giveUp(call);
+                    router.keeper().asyncReleases().giveUp(call);
                     NumberedRequest.Session in = call.session();
                     withdrawn.complete(in == null || in.withdraw(call));
                 });

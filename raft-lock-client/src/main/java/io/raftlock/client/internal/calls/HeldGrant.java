@@ -6,14 +6,13 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.Holder;
 import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +25,10 @@ import java.util.function.Function;
 
 /** A grant in the hands of a user. */
 public final class HeldGrant implements LockGrant {
-    private static final Logger LOG = LoggerFactory.getLogger(HeldGrant.class);
+    private static final ClientLog LOG = new ClientLog(HeldGrant.class);
+
+    /** Made in advance, so that a release does not fail for lack of memory before it has begun. */
+    private static final CompletableFuture<Void> RELEASED = CompletableFuture.completedFuture(null);
 
     private final Hold hold;
     private final HoldCalls calls;
@@ -69,6 +71,11 @@ public final class HeldGrant implements LockGrant {
         return Duration.ofNanos(hold.leftNanos());
     }
 
+    /** Like {@link #remaining}, but allocates nothing. */
+    public long leftNanos() {
+        return hold.leftNanos();
+    }
+
     @Override
     public void extend(Duration time) {
         Objects.requireNonNull(time, "time");
@@ -86,7 +93,7 @@ public final class HeldGrant implements LockGrant {
         // be released.
         long reservedMillis = HoldCalls.reservedMillis(hold, longest);
         calls.requireOffLoop();
-        if (!release.compareAndSet(null, CompletableFuture.completedFuture(null))) {
+        if (!release.compareAndSet(null, RELEASED)) {
             throw Errors.released(hold.name());
         }
         return calls.detach(hold, reservedMillis);
@@ -94,7 +101,7 @@ public final class HeldGrant implements LockGrant {
 
     @Override
     public CompletionStage<LossReason> lost() {
-        return hold.lost();
+        return calls.lost(hold);
     }
 
     @Override
@@ -112,7 +119,7 @@ public final class HeldGrant implements LockGrant {
         // Checked first: a call that is refused here has released nothing, and can be repeated on
         // another thread.
         calls.requireOffLoop();
-        if (release.compareAndSet(null, CompletableFuture.completedFuture(null))) {
+        if (release.compareAndSet(null, RELEASED)) {
             calls.release(hold);
         }
     }

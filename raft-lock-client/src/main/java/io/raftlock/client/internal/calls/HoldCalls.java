@@ -7,37 +7,45 @@ import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Callbacks;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.CachedLock;
 import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.ReleaseCall;
-import io.raftlock.client.internal.session.AsyncReleases;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
 /** What owners do with the locks that they hold. Any thread. */
 public final class HoldCalls {
 
-    private final Loop loop;
+    private final SupervisedLoop loop;
     private final AcquireRouter router;
-    private final AsyncReleases asyncReleases;
+    private final WatchedHolds watched;
     private final RandomGenerator secrets;
     private final Callbacks callbacks;
 
-    HoldCalls(ClientContext context, AcquireRouter router) {
+    HoldCalls(ClientContext context, AcquireRouter router, WatchedHolds watched) {
         this.loop = context.loop();
         this.router = router;
-        this.asyncReleases = router.keeper().asyncReleases();
+        this.watched = watched;
         this.secrets = context.platform().secrets();
         this.callbacks = context.callbacks();
+    }
+
+    /** See {@link Hold#lost}. */
+    CompletionStage<LossReason> lost(Hold hold) {
+        watched.add(hold);
+        return hold.lost();
     }
 
     /** See {@link Loop#requireOffLoop}. */
@@ -52,9 +60,24 @@ public final class HoldCalls {
      * @throws LockLostException if the hold had ended before
      */
     public void release(Hold hold) {
+        try {
+            releaseAndWait(hold);
+        } catch (OutOfMemoryError full) {
+            throw giveUpSession(full);
+        }
+    }
+
+    /** Nobody can release a hold whose hand-over has failed, so it has to end with its session. */
+    OutOfMemoryError giveUpSession(OutOfMemoryError cause) {
+        loop.generation().fail(cause);
+        return cause;
+    }
+
+    private void releaseAndWait(Hold hold) {
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
         if (end(hold, promise) && !staysCached(hold, promise)) {
-            if (hold.isAsyncRelease() && asyncReleases.tryStart(hold, router::release)) {
+            if (hold.isAsyncRelease()
+                    && router.keeper().asyncReleases().tryStart(hold, router::release)) {
                 return;
             }
             send(new ReleaseCall(hold, promise, null));
@@ -80,7 +103,7 @@ public final class HoldCalls {
         CallPromise<Hold> promise = CallPromise.forThisThread(loop);
         ExtendCall call = new ExtendCall(hold, holdMillis, promise);
         try {
-            call.begin(loop, () -> router.extend(call));
+            call.begin(loop, call.promise(), () -> router.extend(call));
         } catch (RejectedExecutionException closed) {
             call.lost(LossReason.CLIENT_CLOSED);
         }
@@ -89,6 +112,14 @@ public final class HoldCalls {
     }
 
     CompletableFuture<Void> releaseAsync(Hold hold) {
+        try {
+            return startRelease(hold);
+        } catch (OutOfMemoryError full) {
+            throw giveUpSession(full);
+        }
+    }
+
+    private CompletableFuture<Void> startRelease(Hold hold) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         Release release = new Release(future);
         if (end(hold, release.promise) && !staysCached(hold, release.promise)) {
@@ -110,7 +141,7 @@ public final class HoldCalls {
                     new ReleaseCall(
                             hold, promise, new ReleaseCall.Reservation(reservedMillis, secret));
             Runnable detach = () -> call.runOrFail(() -> router.release(call));
-            begin(call, () -> asyncReleases.afterOutstanding(call, detach));
+            begin(call, () -> router.keeper().asyncReleases().afterOutstanding(call, detach));
         }
         promise.await(loop);
         Hold unused = promise.get();
@@ -134,8 +165,9 @@ public final class HoldCalls {
     }
 
     /** Ends the hold here. If it was over, fails the promise and returns false. */
-    private static boolean end(Hold hold, CallPromise<Hold> promise) {
+    private boolean end(Hold hold, CallPromise<Hold> promise) {
         if (hold.startRelease()) {
+            watched.remove(hold);
             return true;
         }
         LossReason reason = hold.lossReason();
@@ -159,7 +191,7 @@ public final class HoldCalls {
 
     private void begin(ReleaseCall call, Runnable step) {
         try {
-            call.begin(loop, step);
+            call.begin(loop, call.promise(), step);
         } catch (RejectedExecutionException closed) {
             call.lost(LossReason.CLIENT_CLOSED);
         }

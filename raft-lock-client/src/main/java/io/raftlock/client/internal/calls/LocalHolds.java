@@ -11,6 +11,8 @@ import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.LockName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -40,6 +42,9 @@ final class LocalHolds implements Lender {
     private final List<Hold> lost = new ArrayList<>();
 
     private int mostLost = FEW;
+
+    /** The call that is being granted, which a failure may interrupt. */
+    private @Nullable AcquireCall granting;
 
     /**
      * @param submit starts a call again that has waited here
@@ -81,8 +86,11 @@ final class LocalHolds implements Lender {
                         ? null
                         : loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxHoldMillis);
         Hold hold = new Hold(call.lock(), call.number(), null, loop, this, deadline);
+        granting = call;
         holds.put(hold.name(), hold);
-        if (call.complete(Optional.of(hold))) {
+        boolean isDelivered = call.complete(Optional.of(hold));
+        granting = null;
+        if (isDelivered) {
             hold.startTimer();
         } else {
             end(hold);
@@ -110,6 +118,20 @@ final class LocalHolds implements Lender {
     /** Whether a thread may still rely on a hold of that lock, which it has lost. */
     boolean isReliedOn(LockName name) {
         return lost.stream().anyMatch(hold -> hold.names().contains(name) && hold.isReliedOn());
+    }
+
+    /**
+     * Goes on after a failure of the client, which has ended all calls and timers. The holds stay:
+     * they have no lease that would give their threads time to stop.
+     */
+    void restart() {
+        waiting.clear();
+        if (granting != null && !granting.promise().hasValue()) {
+            holds.remove(granting.name());
+        }
+        granting = null;
+        holds.values().removeIf(Hold::wasReleased);
+        holds.values().forEach(Hold::startTimer);
     }
 
     /** The client is closed. */

@@ -8,12 +8,11 @@ import io.raftlock.client.RefusalCode;
 import io.raftlock.client.TokenStatus;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Durations;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Descriptions;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.request.DescribeCalls;
-import io.raftlock.client.internal.session.SessionKeeper;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -25,14 +24,14 @@ import java.util.concurrent.RejectedExecutionException;
 /** Questions to the cluster, which need no session and change nothing. For use by any thread. */
 public final class Queries {
     private final ClientContext context;
-    private final Loop loop;
-    private final SessionKeeper keeper;
+    private final SupervisedLoop loop;
+    private final AcquireRouter router;
     private final Duration requestTimeout;
 
-    Queries(ClientContext context, SessionKeeper keeper) {
+    Queries(ClientContext context, AcquireRouter router) {
         this.context = context;
         this.loop = context.loop();
-        this.keeper = keeper;
+        this.router = router;
         this.requestTimeout = context.settings().requestTimeout();
     }
 
@@ -82,7 +81,7 @@ public final class Queries {
         long start = loop.nanoTime();
         DescribeCalls.DescribeCall<LockInfo> call =
                 DescribeCalls.ping(CallPromise.forThisThread(loop));
-        Optional<LockInfo> unused = await(call, () -> keeper.describe(call), timeout);
+        Optional<LockInfo> unused = await(call, () -> router.keeper().describe(call), timeout);
         return Duration.ofNanos(loop.nanoTime() - start);
     }
 
@@ -90,7 +89,10 @@ public final class Queries {
     private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call) {
         return await(
                 call,
-                () -> keeper.asyncReleases().afterOutstanding(call, () -> keeper.describe(call)),
+                () ->
+                        router.keeper()
+                                .asyncReleases()
+                                .afterOutstanding(call, () -> router.keeper().describe(call)),
                 requestTimeout);
     }
 
@@ -98,10 +100,10 @@ public final class Queries {
             DescribeCalls.DescribeCall<T> call, Runnable start, Duration timeout) {
         loop.requireOffLoop();
         try {
-            loop.execute(start);
+            call.begin(loop, start);
             call.promise().await(loop, Durations.deadline(loop, Durations.nanos(timeout)));
             if (call.promise().giveUp()) {
-                loop.execute(() -> keeper.giveUp(call));
+                loop.execute(() -> router.keeper().giveUp(call));
                 throw context.unavailable(timeout);
             }
         } catch (RejectedExecutionException closed) {

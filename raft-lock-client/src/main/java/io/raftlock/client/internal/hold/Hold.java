@@ -4,6 +4,7 @@ import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.ClientMetrics;
@@ -14,8 +15,6 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.List;
@@ -29,13 +28,17 @@ import java.util.concurrent.atomic.AtomicReference;
  * One hold of a lock by one owner, bound to the session that acquired it. Any thread may query it.
  */
 public final class Hold {
-    private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+    private static final ClientLog LOG = new ClientLog(Hold.class);
 
     /** Per check; the next one warns of the others. */
     private static final int MAX_WARNINGS = 10;
 
     private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
     private static final State.Over RELEASED = new State.Over(null);
+
+    // Made in advance, so that a deadline can be noticed on a full heap.
+    private static final State.Over TIMED_OUT = new State.Over(LossReason.MAX_HOLD_REACHED);
+    private static final State.Over FORCED_OUT = new State.Over(LossReason.FORCED);
 
     private final LockRequest lock;
     private final long number;
@@ -284,6 +287,11 @@ public final class Hold {
         return current() instanceof State.Over over && over.lost == null;
     }
 
+    /** Whether the hold is known to be over. Does not read the clock. */
+    public boolean hasEnded() {
+        return current() instanceof State.Over;
+    }
+
     private State current() {
         return Objects.requireNonNull(state.get());
     }
@@ -295,7 +303,8 @@ public final class Hold {
     private State stateAt(long nowNanos) {
         State current = current();
         while (current instanceof State.Held held && held.isOver(nowNanos)) {
-            boolean unused = end(held, new State.Over(held.atDeadline));
+            boolean unused =
+                    end(held, held.atDeadline == LossReason.FORCED ? FORCED_OUT : TIMED_OUT);
             current = current();
         }
         return current;
@@ -372,6 +381,15 @@ public final class Hold {
         callbacks.run(() -> lost.complete(reason));
     }
 
+    /** Completes {@link #lost} if the hold was lost, without the loop's help. Any thread. */
+    void reportIfLost(Callbacks callbacks) {
+        LossReason reason = lossReason();
+        LossReason first = reason == null ? null : end(new State.Over(reason)).lost;
+        if (first != null && !lost.isDone()) {
+            reportLoss(first, callbacks);
+        }
+    }
+
     /** Ends the hold unless it is over, and returns how it ended. */
     private State.Over end(State.Over how) {
         State current = current();
@@ -399,9 +417,10 @@ public final class Hold {
         timer.cancel();
         long now = loop.nanoTime();
         // Another thread may have found it over already, and leaves the rest to the timer.
-        Long deadline =
-                current() instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
-        if (deadline != null) {
+        State seen = current();
+        Long deadline = seen instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
+        // The owner runs as soon as it is woken, and may have released the hold by now.
+        if (deadline != null && !seen.equals(RELEASED)) {
             timer =
                     loop.schedule(
                             () -> lender.holdEnded(this, heldUntil(deadline).atDeadline),

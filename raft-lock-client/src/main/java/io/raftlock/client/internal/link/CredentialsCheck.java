@@ -1,12 +1,11 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.protocol.IgnoredCredentials;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 
@@ -15,7 +14,7 @@ import java.util.Optional;
  * in between. Owned by the loop.
  */
 final class CredentialsCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(CredentialsCheck.class);
+    private static final ClientLog LOG = new ClientLog(CredentialsCheck.class);
 
     private final @Nullable Login login;
     private boolean hasWarned;

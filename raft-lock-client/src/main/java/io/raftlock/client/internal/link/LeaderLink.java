@@ -1,14 +1,13 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ import java.util.random.RandomGenerator;
  * lead.
  */
 public final class LeaderLink {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
+    private static final ClientLog LOG = new ClientLog(LeaderLink.class);
 
     /** Nodes name a dead leader until they miss it; it is not tried again for this long. */
     private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -2,10 +2,9 @@ package io.raftlock.client.internal.link;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.raftlock.client.internal.base.LossWatcher;
 
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,15 +12,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The loop of a real client: a Netty thread, which it may share with other clients. */
 public final class NettyLoop implements Loop {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyLoop.class);
+    private static final ClientLog LOG = new ClientLog(NettyLoop.class);
 
     private final IoThreads threads;
-    private final EventLoop thread;
+    private final IoThread shared;
+    private volatile EventLoop thread;
     private final AtomicBoolean isShutDown = new AtomicBoolean();
 
     public NettyLoop(IoThreads threads) {
         this.threads = threads;
-        thread = threads.join();
+        shared = threads.join();
+        thread = shared.liveLoop();
     }
 
     public EventLoop thread() {
@@ -38,14 +39,44 @@ public final class NettyLoop implements Loop {
         if (isShutDown.get()) {
             throw new RejectedExecutionException("the client is closed");
         }
-        thread.execute(task);
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException ended) {
+            // A thread that has died is replaced, and the restart ends the calls that were dropped.
+            if (isShutDown.get()) {
+                throw ended;
+            }
+        }
+    }
+
+    @Override
+    public void watch(LossWatcher.Watch watch) {
+        LossWatcher.SHARED.add(watch);
+    }
+
+    @Override
+    public void unwatch(LossWatcher.Watch watch) {
+        LossWatcher.SHARED.remove(watch);
+    }
+
+    @Override
+    public void replaceDeadThread(Runnable died) {
+        if (!isShutDown.get() && shared.hasDied(thread)) {
+            died.run();
+            thread = shared.liveLoop();
+        }
     }
 
     @Override
     public Timer schedule(Runnable task, long delayNanos) {
+        EventLoop owner = thread;
         Future<?> scheduled =
-                thread.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
-        return () -> scheduled.cancel(false);
+                owner.schedule(() -> runLogged(task), delayNanos, TimeUnit.NANOSECONDS);
+        return () -> {
+            if (owner == thread) {
+                scheduled.cancel(false);
+            }
+        };
     }
 
     /** Netty stores what a timer throws in a future that nobody reads. */

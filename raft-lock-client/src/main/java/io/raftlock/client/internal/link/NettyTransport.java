@@ -4,10 +4,12 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.connection.FrameChannel;
 import io.raftlock.tls.Reloaded;
@@ -15,6 +17,7 @@ import io.raftlock.tls.TlsClient;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -26,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 
 /** TCP connections, which try the IP addresses of a name in turn. */
 public final class NettyTransport implements Transport {
+    private static final ClientLog LOG = new ClientLog(NettyTransport.class);
+
     /** Callers give up sooner, and try other nodes meanwhile. */
     private static final int CONNECT_MILLIS = 10_000;
 
@@ -37,7 +42,8 @@ public final class NettyTransport implements Transport {
     private final NettyLoop loop;
     private final Bootstrap bootstrap;
     private final ExecutorService lookups;
-    private final EndpointResolver resolver;
+    private final EndpointResolver.NameService nameService;
+    private EndpointResolver resolver;
     private final @Nullable Reloaded<TlsClient> tls;
 
     /**
@@ -64,7 +70,13 @@ public final class NettyTransport implements Transport {
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .option(ChannelOption.TCP_NODELAY, true);
         this.lookups = lookUpThreads(threadName);
+        this.nameService = nameService;
         this.resolver = new EndpointResolver(loop, lookups, nameService);
+    }
+
+    @Override
+    public void reset() {
+        resolver = new EndpointResolver(loop, lookups, nameService);
     }
 
     private static ExecutorService lookUpThreads(String name) {
@@ -107,10 +119,34 @@ public final class NettyTransport implements Transport {
     /** Owned by the loop. */
     private final class NettyConnection extends FrameChannel implements Connection {
         private final Address node;
+        private final Transport.Listener owner;
+        private @Nullable Channel socket;
 
         NettyConnection(Transport.Listener listener, Address node) {
             super(loop.thread(), listener);
+            owner = listener;
             this.node = node;
+        }
+
+        @Override
+        public void fail(Throwable cause) {
+            if (!isClosed() && cause instanceof Error error) {
+                owner.failed(error);
+            }
+            super.fail(cause);
+        }
+
+        @Override
+        public void abort() {
+            if (socket == null || socket.eventLoop().inEventLoop()) {
+                close();
+            } else if (socket.unsafe() instanceof AbstractNioChannel.NioUnsafe orphan) {
+                try {
+                    orphan.ch().close();
+                } catch (IOException failure) {
+                    LOG.debug("could not close the connection to {}", node, failure);
+                }
+            }
         }
 
         void connect(List<InetAddress> addresses) {
@@ -128,6 +164,7 @@ public final class NettyTransport implements Transport {
         }
 
         private void secure(Channel to) {
+            socket = to;
             if (tls != null) {
                 SslHandler handler =
                         tls.get()

@@ -5,6 +5,7 @@ import io.raftlock.connection.Conversation;
 import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
@@ -42,6 +43,8 @@ final class NodeConnection implements Transport.Listener {
 
     /** The first version of the protocol that has optional fields. */
     private static final int FIRST_WITH_OPTIONAL_FIELDS = 2;
+
+    private static final int FIRST_WITH_NESTING = 4;
 
     private final Loop loop;
     private final Request.Hello hello;
@@ -153,10 +156,11 @@ final class NodeConnection implements Transport.Listener {
         return isGreeted && loop.nanoTime() - greetedNanos > nanos;
     }
 
-    void send(Request request, LeaderLink.ResponseHandler handler) {
+    void send(Request wanted, LeaderLink.ResponseHandler handler) {
         if (connection == null) {
             return;
         }
+        Request request = withKnownHints(wanted);
         long now = loop.nanoTime();
         if (!calls.understands(request)) {
             loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
@@ -179,6 +183,13 @@ final class NodeConnection implements Transport.Listener {
                         understood(request),
                         asksForMembers(request) ? knownMembers : RequestFrame.NOT_ASKED,
                         0));
+    }
+
+    private Request withKnownHints(Request request) {
+        return calls.version() < FIRST_WITH_NESTING
+                        && request instanceof Request.AcquireWithExtras with
+                ? with.extras().with(ExtraTerm.NESTED_IN, 0).addTo(with.acquire())
+                : request;
     }
 
     /** An old node grants the lock without caching. */

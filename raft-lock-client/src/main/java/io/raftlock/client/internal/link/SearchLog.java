@@ -1,9 +1,7 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Durations;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * would know why. Owned by the loop.
  */
 public final class SearchLog {
-    private static final Logger LOG = LoggerFactory.getLogger(SearchLog.class);
+    private static final ClientLog LOG = new ClientLog(SearchLog.class);
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -9,6 +9,9 @@ public interface Transport {
     /** Starts to connect. The listener is never called before this method returns. */
     Connection connect(Address address, Listener listener);
 
+    /** Forgets all work in progress, after a failure of the client. */
+    default void reset() {}
+
     /** One connection, established or not. */
     interface Connection {
         /** Queues a frame; frames queued in one turn of the loop are sent together. */
@@ -17,6 +20,11 @@ public interface Transport {
         /** Closes the connection without telling the listener. */
         void close();
 
+        /** Closes the connection after a failure of the client, even if its thread has died. */
+        default void abort() {
+            close();
+        }
+
         /** Whether the client has shown the node a certificate. */
         default boolean showsCertificate() {
             return false;
@@ -24,5 +32,8 @@ public interface Transport {
     }
 
     /** Receives the events of a connection. */
-    interface Listener extends FrameChannel.Listener {}
+    interface Listener extends FrameChannel.Listener {
+        /** The connection has met an error of this process, which is not the node's fault. */
+        default void failed(Error cause) {}
+    }
 }

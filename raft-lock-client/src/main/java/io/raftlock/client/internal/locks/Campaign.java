@@ -7,13 +7,12 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.client.internal.base.CallPromise;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.calls.HeldGrant;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -26,13 +25,13 @@ import java.util.concurrent.TimeUnit;
  * may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+    private static final ClientLog LOG = new ClientLog(Campaign.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterLock lock;
     private final AcquireOptions options;
     private final Role role;
-    private final Loop loop;
+    private final SupervisedLoop loop;
     private final ClientContext context;
 
     /** Completes on the candidate's thread. Never handed out. */
@@ -60,7 +59,13 @@ final class Campaign implements Candidate, Runnable {
         thread = Thread.currentThread();
         try {
             while (!hasResigned()) {
-                campaign();
+                try {
+                    campaign();
+                } catch (VirtualMachineError | LinkageError failure) {
+                    // The lock may be held with nobody left to release it.
+                    loop.generation().fail(failure);
+                    loop.park(this, PAUSE_NANOS);
+                }
             }
         } finally {
             ended.complete(null);

@@ -5,10 +5,10 @@ import io.raftlock.client.Candidate;
 import io.raftlock.client.LeaderElection;
 import io.raftlock.client.LockInfo;
 import io.raftlock.client.internal.base.CallPromise;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Errors;
-import io.raftlock.client.internal.session.SessionKeeper;
+import io.raftlock.client.internal.calls.AcquireRouter;
 import io.raftlock.protocol.LockName;
 
 import java.util.LinkedHashSet;
@@ -22,15 +22,15 @@ import java.util.random.RandomGenerator;
 
 /** The candidates and observers of a client. For use by any thread. */
 public final class Elections {
-    private final Loop loop;
-    private final SessionKeeper keeper;
+    private final SupervisedLoop loop;
+    private final AcquireRouter router;
     private final ClientContext context;
     private final Set<Campaign> campaigns = new LinkedHashSet<>();
     private boolean isClosed;
 
-    public Elections(ClientContext context, SessionKeeper keeper) {
+    public Elections(ClientContext context, AcquireRouter router) {
         this.loop = context.loop();
-        this.keeper = keeper;
+        this.router = router;
         this.context = context;
     }
 
@@ -63,9 +63,9 @@ public final class Elections {
 
     LeaderElection.Observation observe(
             LockName name, Consumer<? super Optional<LockInfo>> observer) {
-        LeaderPoll poll = new LeaderPoll(name, observer, loop, keeper, context.callbacks());
+        LeaderPoll poll = new LeaderPoll(name, observer, loop, router, context.callbacks());
         try {
-            loop.execute(poll::ask);
+            poll.askIn(0);
         } catch (RejectedExecutionException closed) {
             throw Errors.closed();
         }

@@ -6,13 +6,11 @@ import io.raftlock.client.LockInfo;
 import io.raftlock.client.SessionState;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Callbacks;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.SupervisedLoop;
+import io.raftlock.client.internal.calls.AcquireRouter;
 import io.raftlock.client.internal.request.DescribeCalls;
-import io.raftlock.client.internal.session.SessionKeeper;
 import io.raftlock.protocol.LockName;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,13 +22,13 @@ import java.util.function.Consumer;
  * by the loop; any thread may close it.
  */
 final class LeaderPoll implements LeaderElection.Observation {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderPoll.class);
+    private static final ClientLog LOG = new ClientLog(LeaderPoll.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LockName name;
     private final Consumer<? super Optional<LockInfo>> observer;
-    private final Loop loop;
-    private final SessionKeeper keeper;
+    private final SupervisedLoop loop;
+    private final AcquireRouter router;
     private final Callbacks callbacks;
     private volatile boolean isClosed;
 
@@ -42,20 +40,34 @@ final class LeaderPoll implements LeaderElection.Observation {
     LeaderPoll(
             LockName name,
             Consumer<? super Optional<LockInfo>> observer,
-            Loop loop,
-            SessionKeeper keeper,
+            SupervisedLoop loop,
+            AcquireRouter router,
             Callbacks callbacks) {
         this.name = name;
         this.observer = observer;
         this.loop = loop;
-        this.keeper = keeper;
+        this.router = router;
         this.callbacks = callbacks;
     }
 
-    void ask() {
-        if (!isClosed && keeper.state() != SessionState.CLOSED) {
-            Question question = new Question();
-            keeper.describe(DescribeCalls.holder(name, question.promise));
+    /**
+     * Asks after the delay. Any thread.
+     *
+     * @throws RejectedExecutionException if the client is closed
+     */
+    void askIn(long nanos) {
+        DescribeCalls.DescribeCall<LockInfo> call =
+                DescribeCalls.holder(name, new Question().promise);
+        // The call begins now, so that a restart of the client fails it instead of ending the
+        // polls.
+        call.begin(loop, () -> loop.schedule(() -> ask(call), nanos));
+    }
+
+    private void ask(DescribeCalls.DescribeCall<LockInfo> call) {
+        if (isClosed || router.keeper().state() == SessionState.CLOSED) {
+            boolean unused = call.promise().giveUp();
+        } else {
+            router.keeper().describe(call);
         }
     }
 
@@ -86,22 +98,18 @@ final class LeaderPoll implements LeaderElection.Observation {
                     try {
                         observer.accept(leader);
                     } finally {
-                        resume();
+                        // Only now, so that the observer's calls never overlap.
+                        askLater();
                     }
                 });
     }
 
-    /** Continues after a call of the observer, so that its calls never overlap. */
-    private void resume() {
+    private void askLater() {
         try {
-            loop.execute(this::askLater);
+            askIn(PERIOD_NANOS);
         } catch (RejectedExecutionException closed) {
             LOG.debug("the client is closed; no longer observing \"{}\"", name);
         }
-    }
-
-    private void askLater() {
-        Loop.Timer unused = loop.schedule(this::ask, PERIOD_NANOS);
     }
 
     @Override

@@ -3,10 +3,8 @@ package io.raftlock.client.internal.locks;
 import io.raftlock.client.LeaderListener;
 import io.raftlock.client.LeaderTask;
 import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -23,29 +21,39 @@ sealed interface Role {
 
     /** Leads until the term is ended from outside, and tells a listener of both ends. */
     record Listening(LeaderListener listener) implements Role {
-        private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+        private static final ClientLog LOG = new ClientLog(Campaign.class);
 
         // Both catch Throwable: some languages throw checked exceptions without declaring them.
         @Override
         public long serve(Term term, String election, Loop loop) {
             try {
-                term.run(listener::onElected);
-            } catch (Throwable thrown) {
-                LOG.warn("onElected of a candidate of \"{}\" threw an exception", election, thrown);
+                try {
+                    term.run(listener::onElected);
+                } catch (Throwable thrown) {
+                    LOG.warn(
+                            "onElected of a candidate of \"{}\" threw an exception",
+                            election,
+                            thrown);
+                }
+                term.awaitEnd();
+            } finally {
+                revoke(election);
             }
-            term.awaitEnd(loop);
+            return 0;
+        }
+
+        private void revoke(String election) {
             try {
                 listener.onRevoked();
             } catch (Throwable thrown) {
                 LOG.warn("onRevoked of a candidate of \"{}\" threw an exception", election, thrown);
             }
-            return 0;
         }
     }
 
     /** Leads for as long as a task runs. */
     final class Working implements Role {
-        private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
+        private static final ClientLog LOG = new ClientLog(Campaign.class);
         private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
         private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 

@@ -4,6 +4,7 @@ import io.raftlock.client.FencingToken;
 import io.raftlock.client.LeaderTask;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.LossWatcher;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.calls.HeldGrant;
 
@@ -16,7 +17,8 @@ import java.util.concurrent.Executor;
  * One leadership of a candidate. Owned by the candidate's thread; any thread may end it or ask for
  * its token.
  */
-final class Term {
+final class Term implements LossWatcher.Watch {
+    private final Loop loop;
     private final HeldGrant grant;
     private final Executor background;
     private final CallPromise<Boolean> over;
@@ -26,6 +28,7 @@ final class Term {
 
     private Term(HeldGrant grant, Platform platform) {
         this.grant = grant;
+        this.loop = platform.loop();
         this.background = platform.background();
         this.over = CallPromise.forThisThread(platform.loop());
     }
@@ -56,6 +59,18 @@ final class Term {
         }
     }
 
+    /** Interrupts the work if {@link #end} has not, for lack of a loop, a thread or memory. */
+    @Override
+    public long check() {
+        if (grant.isHeld()) {
+            return grant.leftNanos();
+        }
+        if (worker != null) {
+            interruptWorker();
+        }
+        return Long.MAX_VALUE;
+    }
+
     private synchronized void interruptWorker() {
         Thread working = worker;
         worker = null;
@@ -68,6 +83,7 @@ final class Term {
     void run(LeaderTask task) throws Exception {
         setWorker(Thread.currentThread());
         try {
+            loop.watch(this);
             if (isOver()) {
                 interruptWorker();
             }
@@ -75,6 +91,7 @@ final class Term {
         } finally {
             setWorker(null);
             boolean unused = Thread.interrupted();
+            loop.unwatch(this);
         }
     }
 
@@ -83,10 +100,10 @@ final class Term {
     }
 
     /** Waits until the term is over. Watches the lease itself, so that the loop cannot delay it. */
-    void awaitEnd(Loop loop) {
+    void awaitEnd() {
         while (!isOver()) {
             // Each confirmation of the session prolongs the lease.
-            over.await(loop, loop.nanoTime() + grant.remaining().toNanos());
+            over.await(loop, loop.nanoTime() + grant.leftNanos());
         }
     }
 }

@@ -9,6 +9,8 @@ import io.raftlock.client.internal.bridge.ClientMetrics;
 import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.LocalDeadlines;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -52,6 +54,9 @@ public final class AcquireCall extends NumberedRequest {
 
     /** Set before any other thread has the call. */
     private long begunNanos;
+
+    /** Set before any other thread has the call. */
+    private @Nullable Hold outer;
 
     /**
      * A timeout that the loop watches, for a caller that does not block.
@@ -150,6 +155,11 @@ public final class AcquireCall extends NumberedRequest {
     /** Returns the read hold that the call upgrades, or null if it is no upgrade. */
     public @Nullable Hold readHold() {
         return readHold;
+    }
+
+    /** See {@link ExtraTerm#NESTED_IN}. */
+    public void nestIn(Hold held) {
+        outer = held;
     }
 
     public void upgrade(Hold read) {
@@ -438,6 +448,10 @@ public final class AcquireCall extends NumberedRequest {
                         ? lock().withCaching(isCached, List.of())
                         : lock().untimed().withCaching(isCached, spec.inUse());
         boolean queue = mayQueue() && !triesFirst;
-        return options().extras.addTo(new Request.Acquire(in, number(), answeredUpTo, queue, lock));
+        ExtraTerms extras =
+                outer == null || outer.hasEnded()
+                        ? options().extras
+                        : options().extras.with(ExtraTerm.NESTED_IN, outer.number());
+        return extras.addTo(new Request.Acquire(in, number(), answeredUpTo, queue, lock));
     }
 }

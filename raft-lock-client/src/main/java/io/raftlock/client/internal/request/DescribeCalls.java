@@ -4,6 +4,7 @@ import io.raftlock.client.LockDetails;
 import io.raftlock.client.LockInfo;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.Descriptions;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.link.LeaderLink;
@@ -49,6 +50,13 @@ public final class DescribeCalls {
             Request request,
             Function<Response, @Nullable T> reader,
             CallPromise<Optional<T>> promise) {
+
+        /**
+         * Runs the call's first step on the loop. The call fails if the client does. Any thread.
+         */
+        public void begin(SupervisedLoop loop, Runnable step) {
+            loop.submit(promise, cause -> promise.fail(() -> Errors.internalError(cause)), step);
+        }
 
         /** Completes the call if that is an answer. */
         boolean read(Response response) {
@@ -103,7 +111,7 @@ public final class DescribeCalls {
     private void runOrFail(DescribeCall<?> call, Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException | Error thrown) {
+        } catch (RuntimeException thrown) {
             open.remove(call);
             call.promise.fail(() -> Errors.internalError(thrown));
         }

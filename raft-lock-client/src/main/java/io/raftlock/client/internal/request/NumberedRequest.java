@@ -1,6 +1,8 @@
 package io.raftlock.client.internal.request;
 
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.link.LeaderLink;
 import io.raftlock.protocol.Request;
@@ -8,10 +10,9 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * A request that takes effect only once: it is sent again under the same number until it is
@@ -19,7 +20,7 @@ import java.util.Objects;
  */
 public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandler
         permits AcquireCall, CancelCall, CommandCall, ExtendCall, ReleaseCall, RenewCall {
-    private static final Logger LOG = LoggerFactory.getLogger(NumberedRequest.class);
+    private static final ClientLog LOG = new ClientLog(NumberedRequest.class);
 
     private @Nullable Session session;
     private long number;
@@ -52,15 +53,21 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
      * Starts the request on the loop. If that throws, the request fails, because its caller waits
      * for the result.
      */
-    public final void begin(Loop loop, Runnable step) {
-        loop.execute(() -> runOrFail(step));
+    public final void begin(SupervisedLoop loop, CallPromise<?> result, Runnable step) {
+        loop.submit(result, this::clientFailed, () -> runOrFail(step));
+    }
+
+    private void clientFailed(Throwable cause) {
+        tellCaller(
+                cause,
+                () -> wasSent() ? Errors.failedAfterSending(cause) : Errors.internalError(cause));
     }
 
     /** Runs a step of the request, which fails if that throws. */
     public final void runOrFail(Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException | Error thrown) {
+        } catch (RuntimeException thrown) {
             failed(thrown);
         }
     }
@@ -141,7 +148,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     public final void answered(Response response, long sentNanos) {
         try {
             Objects.requireNonNull(session).answered(this, response, sentNanos);
-        } catch (RuntimeException | Error thrown) {
+        } catch (RuntimeException thrown) {
             failed(thrown);
         }
     }
@@ -149,18 +156,25 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     /** Handles an exception thrown by the client's own code: the caller is told. */
     final void failed(Throwable thrown) {
         LOG.warn("a call ended with an internal error of the client", thrown);
-        if (this instanceof ReleaseCall release) {
-            release.promise().fail(() -> Errors.releaseFailed(release.hold().name(), thrown));
-        } else if (this instanceof ExtendCall extend) {
-            extend.promise().fail(() -> Errors.internalError(thrown));
-        } else if (this instanceof CommandCall command) {
-            command.promise().fail(() -> Errors.internalError(thrown));
-        } else if (this instanceof AcquireCall call
-                && call.fail(() -> Errors.internalError(thrown))) {
-            if (session != null) {
-                session.giveUp(call);
-            }
+        if (tellCaller(thrown, () -> Errors.internalError(thrown))
+                && this instanceof AcquireCall call
+                && session != null) {
+            session.giveUp(call);
         }
+    }
+
+    /** Returns whether a caller was still waiting. */
+    private boolean tellCaller(Throwable cause, Supplier<RuntimeException> failure) {
+        if (this instanceof ReleaseCall release) {
+            return release.promise().fail(() -> Errors.releaseFailed(release.hold().name(), cause));
+        }
+        if (this instanceof ExtendCall extend) {
+            return extend.promise().fail(failure);
+        }
+        if (this instanceof CommandCall command) {
+            return command.promise().fail(failure);
+        }
+        return this instanceof AcquireCall call && call.fail(failure);
     }
 
     abstract Request toRequest(SessionId in, long answeredUpTo);

@@ -290,7 +290,7 @@ public final class RequestSender {
             scheduleCheck();
             try {
                 link.send(request.toRequest(session, answeredUpTo), request);
-            } catch (RuntimeException | Error thrown) {
+            } catch (RuntimeException thrown) {
                 // The other requests, which are sent in the same turn, are not affected.
                 request.failed(thrown);
             }

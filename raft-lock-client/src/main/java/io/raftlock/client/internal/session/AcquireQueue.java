@@ -1,7 +1,6 @@
 package io.raftlock.client.internal.session;
 
 import io.raftlock.client.internal.request.AcquireCall;
-import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +35,10 @@ final class AcquireQueue {
         return calls.isEmpty();
     }
 
+    Collection<Long> numbers() {
+        return calls.keySet();
+    }
+
     Collection<AcquireCall> calls() {
         return calls.values();
     }
@@ -44,8 +47,8 @@ final class AcquireQueue {
      * Returns the acquires that the next keep-alive asks about; if there are too many for one, they
      * take turns.
      */
-    List<Long> nextPending() {
-        int count = Math.min(calls.size(), ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE);
+    List<Long> nextPending(int most) {
+        int count = Math.min(calls.size(), most);
         List<Long> numbers = new ArrayList<>(count);
         Iterator<Long> oldest = calls.keySet().iterator();
         while (numbers.size() < count) {

@@ -4,14 +4,12 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Callbacks;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.OneLine;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,9 +31,9 @@ public final class AsyncReleases {
     /** Beyond it, callers wait for their releases. */
     public static final int MAX_OUTSTANDING = 1_024;
 
-    private static final Logger LOG = LoggerFactory.getLogger(AsyncReleases.class);
+    private static final ClientLog LOG = new ClientLog(AsyncReleases.class);
 
-    private final Loop loop;
+    private final SupervisedLoop loop;
     private final Callbacks callbacks;
     private final SessionEvents events;
     private final Semaphore slots = new Semaphore(MAX_OUTSTANDING);
@@ -53,7 +51,7 @@ public final class AsyncReleases {
     /** A step that waits for all releases up to a sequence number. */
     private record Deferred(long sequence, Runnable step) {}
 
-    AsyncReleases(Loop loop, Callbacks callbacks, SessionEvents events) {
+    AsyncReleases(SupervisedLoop loop, Callbacks callbacks, SessionEvents events) {
         this.loop = loop;
         this.callbacks = callbacks;
         this.events = events;
@@ -73,6 +71,7 @@ public final class AsyncReleases {
         try {
             release.call.begin(
                     loop,
+                    release.call.promise(),
                     () -> {
                         add(release);
                         send.accept(release.call);
@@ -138,8 +137,17 @@ public final class AsyncReleases {
         deferred.remove(call);
     }
 
+    /** The client has failed, and so have the calls that wait here. */
+    void dropDeferred() {
+        deferred.clear();
+    }
+
     private void ended(Release release) {
         Hold hold = release.call.hold();
+        if (release.hasEnded) {
+            return;
+        }
+        release.hasEnded = true;
         outstanding.remove(release);
         byOwner.computeIfPresent(
                 hold.owner(),
@@ -182,6 +190,7 @@ public final class AsyncReleases {
     private final class Release {
         private final ReleaseCall call;
         private long sequence;
+        private boolean hasEnded;
 
         Release(Hold hold) {
             call = ReleaseCall.async(hold, CallPromise.withCallback(() -> ended(this)));

@@ -2,6 +2,7 @@ package io.raftlock.client.internal.session;
 
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.Descriptions;
 import io.raftlock.client.internal.bridge.Errors;
@@ -14,6 +15,7 @@ import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.NumberedRequest;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RequestSender;
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -34,6 +36,8 @@ import java.util.random.RandomGenerator;
  */
 public final class ClientSession implements Lender, NumberedRequest.Session {
     private final Loop loop;
+    private final SupervisedLoop.Generation generation;
+    private final InternalLimits limits;
     private final RequestSender sender;
     private final Keeper keeper;
     private final SessionSecret secret;
@@ -89,6 +93,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             Keeper keeper) {
         RandomGenerator secrets = context.platform().secrets();
         this.loop = context.loop();
+        this.generation = context.loop().generation();
+        this.limits = context.platform().limits();
         this.sender = new RequestSender(loop, link, context.platform().random(), usedNumbers);
         this.secret = new SessionSecret(secrets.nextLong(), secrets.nextLong());
         this.keeper = keeper;
@@ -97,6 +103,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         this.acquires =
                 new SessionAcquires(this, loop, sender, holds, asyncReleases, context.callbacks());
         this.answers = new SessionAnswers(this, sender, holds, acquires, keeper);
+    }
+
+    InternalLimits limits() {
+        return limits;
     }
 
     SessionSecret secret() {
@@ -112,25 +122,26 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     @Override
     public boolean isLeaseLive(long nowNanos) {
         Opened current = opened;
-        return current != null && current.lease.isLive(nowNanos);
+        return current != null && !generation.hasFailed() && current.lease.isLive(nowNanos);
     }
 
     /** Any thread. */
     @Override
     public long leaseLeftNanos(long nowNanos) {
         Opened current = opened;
-        return current == null ? 0 : current.lease.leftNanos(nowNanos);
+        return current == null || generation.hasFailed() ? 0 : current.lease.leftNanos(nowNanos);
     }
 
     /** The end of a session ends its lease before its holds, which must agree on the reason. */
     @Override
     public LossReason leaseEnd() {
-        return Objects.requireNonNullElse(ended, LossReason.LEASE_RAN_OUT);
+        return Objects.requireNonNullElse(ended(), LossReason.LEASE_RAN_OUT);
     }
 
     /** Returns why the session ended, or null. Any thread. */
     @Nullable LossReason ended() {
-        return ended;
+        LossReason reason = ended;
+        return reason == null && generation.hasFailed() ? LossReason.SESSION_EXPIRED : reason;
     }
 
     /**
@@ -139,6 +150,9 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      */
     @Override
     public String explanation(LossReason lost) {
+        if (lost == LossReason.SESSION_EXPIRED && generation.hasFailed() && explanation.isEmpty()) {
+            return "an internal error of the client ended the session: " + generation.failure();
+        }
         return lost == ended ? explanation : "";
     }
 
@@ -147,7 +161,9 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      */
     long suspectInNanos(long nowNanos) {
         Opened current = opened;
-        return current == null ? 0 : current.lease.suspectInNanos(nowNanos);
+        return current == null || generation.hasFailed()
+                ? 0
+                : current.lease.suspectInNanos(nowNanos);
     }
 
     /** The cluster has opened the session for the current connection. */
@@ -193,7 +209,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     public void release(ReleaseCall call) {
-        LossReason reason = ended;
+        LossReason reason = ended();
         if (reason != null) {
             call.lost(reason);
             return;
@@ -210,7 +226,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     }
 
     public void extend(ExtendCall call) {
-        LossReason reason = ended;
+        LossReason reason = ended();
         if (reason != null) {
             call.lost(reason);
             return;
@@ -238,7 +254,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     @Override
     public void giveUp(AcquireCall call) {
-        if (ended == null) {
+        if (ended() == null) {
             acquires.giveUp(call);
         }
     }
@@ -251,6 +267,16 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** Returns the acquires that the next keep-alive asks about. */
     List<Long> nextPending() {
         return acquires.nextPending();
+    }
+
+    /** Returns the numbers of all acquires that wait in the cluster, and of lapsed holds. */
+    List<Long> allPending() {
+        return acquires.allPending();
+    }
+
+    /** Returns the numbers of the holds that are not cached. */
+    List<Long> heldNumbers() {
+        return holds.numbers();
     }
 
     /** Returns the calls that wait, for a lock or for the cluster. */
@@ -308,6 +334,9 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             granted(grant);
         }
         answer.gone().forEach(acquires::vanished);
+    }
+
+    void warnOfAbandoned() {
         holds.warnOfAbandoned();
     }
 
@@ -425,6 +454,18 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
                         .map(ReleaseCall.class::cast)
                         .toList(),
                 sender.lastNumber());
+    }
+
+    /**
+     * Ends the session after a failure of the client. Relies on no invariant, and sends nothing.
+     *
+     * @return the highest request number that it used
+     */
+    long abandon() {
+        ended = leaseEnd();
+        sender.detached();
+        holds.abandon(leaseEnd(), keeper::holdLost);
+        return sender.lastNumber();
     }
 
     private void fail(

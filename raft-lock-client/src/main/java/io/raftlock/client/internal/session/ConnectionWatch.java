@@ -21,7 +21,6 @@ final class ConnectionWatch {
     private final Supplier<String> failures;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isInterrupted;
-    private boolean isReported;
     private boolean isAsking;
     private boolean isClosed;
 
@@ -68,8 +67,7 @@ final class ConnectionWatch {
     }
 
     private void report() {
-        if (!isReported) {
-            isReported = true;
+        if (!events.isDisconnected()) {
             metrics.connected(false);
             events.disconnected("no leader serves this client; tried " + failures.get());
         }
@@ -83,8 +81,7 @@ final class ConnectionWatch {
         timer.cancel();
         isInterrupted = false;
         metrics.connected(true);
-        if (isReported) {
-            isReported = false;
+        if (events.isDisconnected()) {
             events.connected();
         }
     }

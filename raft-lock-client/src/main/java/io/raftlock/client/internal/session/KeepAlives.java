@@ -3,12 +3,17 @@ package io.raftlock.client.internal.session;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
@@ -86,18 +91,49 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        SessionId id = session.id().orElse(null);
-        if (id != null && session.isAttached()) {
-            link.send(
-                    new Request.KeepAlive(id, session.nextPending()),
-                    (response, sent) -> answered(session, id, response, sent));
+        ask(session, session.nextPending(), any -> {});
+    }
+
+    /** Asks about everything whose push may have been lost with the last connection. */
+    void catchUp(ClientSession session) {
+        List<List<Long>> pages = session.limits().pages(session.allPending());
+        ask(session, pages.get(0), kept -> checkHolds(session, kept));
+        pages.stream().skip(1).forEach(page -> ask(session, page, null));
+    }
+
+    /** The cluster repeats only its latest forced releases, so there may have been more. */
+    private void checkHolds(ClientSession session, Response.KeptAlive kept) {
+        if (kept.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
+            session.limits().pages(session.heldNumbers()).forEach(page -> ask(session, page, null));
         }
     }
 
-    private void answered(ClientSession session, SessionId id, Response response, long sentNanos) {
+    /**
+     * @param next handles the response further; null for the later pages of one question
+     */
+    private void ask(
+            ClientSession session,
+            List<Long> numbers,
+            @Nullable Consumer<Response.KeptAlive> next) {
+        SessionId id = session.id().orElse(null);
+        if (id == null || !session.isAttached()) {
+            return;
+        }
+        link.send(
+                new Request.KeepAlive(id, numbers),
+                (response, sent) -> {
+                    answered(session, response, sent);
+                    if (next != null && response instanceof Response.KeptAlive kept) {
+                        session.warnOfAbandoned();
+                        longWaits.check(id, session.waitingCalls());
+                        next.accept(kept);
+                    }
+                });
+    }
+
+    private void answered(ClientSession session, Response response, long sentNanos) {
         if (response instanceof Response.KeptAlive kept) {
             session.keptAlive(kept, sentNanos);
-            longWaits.check(id, session.waitingCalls());
         } else if (response instanceof Response.Refused refused
                 && refused.code() == ErrorCode.SESSION_EXPIRED) {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());

@@ -1,10 +1,8 @@
 package io.raftlock.client.internal.session;
 
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.link.LeaderLink;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -14,7 +12,7 @@ import java.util.function.Consumer;
  * node that does not confirm it. Owned by the loop.
  */
 final class LeaseWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+    private static final ClientLog LOG = new ClientLog(LeaseWatch.class);
 
     private final Loop loop;
     private final LeaderLink link;

@@ -245,4 +245,14 @@ final class LocalQueues {
         List.copyOf(queues.keySet()).forEach(this::remove);
         return waiting;
     }
+
+    /** The client has failed, which ends the callers' waits. */
+    void abandon() {
+        for (Queue queue : queues.values()) {
+            if (queue.proxy != null) {
+                boolean unused = queue.proxy.abandon();
+            }
+        }
+        queues.clear();
+    }
 }

@@ -13,6 +13,7 @@ import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * it, and otherwise makes the use an ordinary hold of the session.
  */
 public final class LockCache implements CachedLock.Owner {
-    /** Beyond it, the lock that was granted first is evicted. */
-    static final int MAX_LOCKS = 10_000;
 
     private final Loop loop;
     private final ClientSession session;
@@ -77,7 +76,7 @@ public final class LockCache implements CachedLock.Owner {
         byName.put(granted.name(), lock);
         if (grant.spareTokens() <= 0) {
             evict(granted.number());
-        } else if (byNumber.size() > MAX_LOCKS) {
+        } else if (byNumber.size() > session.limits().cachedLocks()) {
             evict(byNumber.keySet().iterator().next());
         }
         return use;
@@ -210,6 +209,20 @@ public final class LockCache implements CachedLock.Owner {
             holds.add(use);
         }
         resume(lock.granted().name());
+    }
+
+    /** Empties the cache without releasing anything. Its uses become ordinary holds. */
+    void abandon() {
+        queues.abandon();
+        for (Iterator<CachedLock> locks = byNumber.values().iterator();
+                locks.hasNext();
+                locks.remove()) {
+            Hold use = locks.next().evict();
+            if (use != null) {
+                holds.add(use);
+            }
+        }
+        byName.clear();
     }
 
     public void evictAll() {

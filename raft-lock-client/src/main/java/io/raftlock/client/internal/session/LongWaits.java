@@ -5,6 +5,7 @@ import io.raftlock.client.LockInfo;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LockUser;
 import io.raftlock.client.internal.base.CallPromise;
+import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.request.AcquireCall;
@@ -12,9 +13,6 @@ import io.raftlock.client.internal.request.DescribeCalls;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.OneLine;
 import io.raftlock.protocol.SessionId;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -29,7 +27,7 @@ import java.util.stream.IntStream;
  * one lock that are found at the same time, it warns of the first. Owned by the loop.
  */
 final class LongWaits {
-    private static final Logger LOG = LoggerFactory.getLogger(LongWaits.class);
+    private static final ClientLog LOG = new ClientLog(LongWaits.class);
 
     /** Per check; the next one warns of the others. */
     private static final int MAX_WARNINGS = 10;

@@ -11,7 +11,6 @@ import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RequestSender;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
@@ -175,9 +174,16 @@ final class SessionAcquires {
 
     /** Returns the acquires that the next keep-alive asks about. */
     List<Long> nextPending() {
-        List<Long> numbers = new ArrayList<>(queue.nextPending());
-        numbers.addAll(
-                holds.lapsed().numbers(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE - numbers.size()));
+        int most = session.limits().waitsPerKeepAlive();
+        List<Long> numbers = new ArrayList<>(queue.nextPending(most));
+        numbers.addAll(holds.lapsed().numbers(most - numbers.size()));
+        return numbers;
+    }
+
+    /** Returns all that {@link #nextPending} returns in turn. */
+    List<Long> allPending() {
+        List<Long> numbers = new ArrayList<>(queue.numbers());
+        numbers.addAll(holds.lapsed().numbers(Integer.MAX_VALUE));
         return numbers;
     }
 

@@ -3,16 +3,14 @@ package io.raftlock.client.internal.session;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionListener;
 import io.raftlock.client.internal.base.Callbacks;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.raftlock.client.internal.base.ClientLog;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +18,7 @@ import java.util.function.Consumer;
  * one blocks.
  */
 public final class SessionEvents {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionEvents.class);
+    private static final ClientLog LOG = new ClientLog(SessionEvents.class);
 
     /**
      * Limit of events that wait for a listener that blocks. The loss of a session is never dropped.
@@ -29,6 +27,9 @@ public final class SessionEvents {
 
     private final Callbacks callbacks;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+
+    /** Owned by the loop. */
+    private boolean isDisconnected;
 
     SessionEvents(Callbacks callbacks) {
         this.callbacks = callbacks;
@@ -48,11 +49,18 @@ public final class SessionEvents {
      * @param reason names the nodes, and why they do not serve
      */
     void disconnected(String reason) {
+        isDisconnected = true;
         subscriptions.forEach(
                 each -> each.enqueue(listener -> listener.onDisconnected(reason), false));
     }
 
+    /** Whether the listeners were last told that no leader serves the client. */
+    boolean isDisconnected() {
+        return isDisconnected;
+    }
+
     void connected() {
+        isDisconnected = false;
         subscriptions.forEach(each -> each.enqueue(SessionListener::onConnected, false));
     }
 
@@ -77,32 +85,39 @@ public final class SessionEvents {
 
     private final class Subscription {
         private final SessionListener listener;
-        private final Queue<Consumer<SessionListener>> events = new ConcurrentLinkedQueue<>();
-        private final AtomicInteger waiting = new AtomicInteger();
+        private final Queue<Consumer<SessionListener>> events = new LinkedBlockingQueue<>();
+        private final AtomicBoolean isDelivering = new AtomicBoolean();
 
         Subscription(SessionListener listener) {
             this.listener = listener;
         }
 
         void enqueue(Consumer<SessionListener> event, boolean isEssential) {
-            if (!isEssential && waiting.get() >= MAX_WAITING) {
+            if (!isEssential && events.size() >= MAX_WAITING) {
                 LOG.warn("a session listener is blocked and has missed an event");
                 return;
             }
             events.add(event);
-            if (waiting.getAndIncrement() == 0) {
+            if (!isDelivering.get()) {
                 callbacks.runEvent(this::deliverAll);
             }
         }
 
         private void deliverAll() {
-            do {
-                deliverNext();
-            } while (waiting.decrementAndGet() > 0);
+            while (!events.isEmpty() && isDelivering.compareAndSet(false, true)) {
+                try {
+                    deliverNext();
+                } finally {
+                    isDelivering.set(false);
+                }
+            }
         }
 
         private void deliverNext() {
-            Consumer<SessionListener> event = events.remove();
+            Consumer<SessionListener> event = events.poll();
+            if (event == null) {
+                return;
+            }
             try {
                 event.accept(listener);
             } catch (Throwable thrown) {

@@ -19,9 +19,11 @@ import io.raftlock.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The holds of a session, and the cluster clock by which some of them end. Owned by the loop. */
 final class SessionHolds {
@@ -205,6 +207,20 @@ final class SessionHolds {
     void loseAll(LossReason reason) {
         holds.values().forEach(hold -> lose(hold, reason));
         holds.clear();
+    }
+
+    /** See {@link ClientSession#abandon}. */
+    void abandon(LossReason reason, Consumer<Hold> lost) {
+        cache.abandon();
+        for (Hold hold : holds.values()) {
+            hold.lose(reason, callbacks);
+            lost.accept(hold);
+        }
+        holds.clear();
+    }
+
+    List<Long> numbers() {
+        return List.copyOf(holds.keySet());
     }
 
     void warnOfAbandoned() {

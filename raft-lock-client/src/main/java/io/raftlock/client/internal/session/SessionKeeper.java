@@ -2,13 +2,15 @@ package io.raftlock.client.internal.session;
 
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionState;
-import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientSettings;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.client.internal.link.SupervisedTransport;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.CommandCall;
 import io.raftlock.client.internal.request.DescribeCalls;
@@ -19,8 +21,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -33,10 +33,11 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SessionKeeper
         implements LeaderLink.Owner, ClientSession.Keeper, SessionOpener.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
+    private static final ClientLog LOG = new ClientLog(SessionKeeper.class);
 
     private final ClientContext context;
-    private final Loop loop;
+    private final SupervisedLoop loop;
+    private final SupervisedTransport transport;
     private final Owner owner;
     private final LeaderLink link;
     private final SessionEvents events;
@@ -53,6 +54,9 @@ public final class SessionKeeper
 
     /** The highest request number of all earlier sessions. */
     private long usedNumbers;
+
+    /** The session whose end is being handled, which a failure may interrupt. */
+    private @Nullable ClientSession ending;
 
     /** What routes acquires, and needs to know whether the cluster serves them. */
     public interface Owner {
@@ -73,6 +77,10 @@ public final class SessionKeeper
     }
 
     public SessionKeeper(ClientContext context, Owner owner) {
+        this(context, owner, new SessionEvents(context.callbacks()));
+    }
+
+    private SessionKeeper(ClientContext context, Owner owner, SessionEvents events) {
         ClientSettings settings = context.settings();
         Platform platform = context.platform();
         long silenceNanos = silenceNanos(settings.sessionTtl());
@@ -82,7 +90,8 @@ public final class SessionKeeper
         this.context = context;
         this.owner = owner;
         loop = context.loop();
-        events = new SessionEvents(context.callbacks());
+        this.events = events;
+        transport = new SupervisedTransport(platform.transport(), loop.generation());
         asyncReleases = new AsyncReleases(loop, context.callbacks(), events);
         connection =
                 new ConnectionWatch(
@@ -94,7 +103,7 @@ public final class SessionKeeper
         link =
                 new LeaderLink(
                         loop,
-                        platform.transport(),
+                        transport,
                         context.endpoints(),
                         platform.random(),
                         new LeaderLink.Settings(hello, silenceNanos),
@@ -115,6 +124,32 @@ public final class SessionKeeper
                         connection,
                         keepAlives,
                         current -> lost(current, LossReason.LEASE_RAN_OUT));
+    }
+
+    /**
+     * Gives everything up after a failure of the client, and returns the keeper that takes over.
+     * The session is left to expire: closing it would start successors before its holders have
+     * stopped.
+     */
+    public SessionKeeper restart() {
+        asyncReleases.dropDeferred();
+        ClientSession last = ending == null ? session : ending;
+        if (last != null) {
+            usedNumbers = last.abandon();
+            if (!closed && last.id().isPresent()) {
+                hasLostSession = true;
+                events.lost(last.leaseEnd());
+            }
+        }
+        session = null;
+        ending = null;
+        transport.reset();
+        context.metrics().connected(false);
+        SessionKeeper next = new SessionKeeper(context, owner, events);
+        next.usedNumbers = usedNumbers;
+        next.hasLostSession = hasLostSession;
+        next.closed = closed;
+        return next;
     }
 
     /** Returns after how much silence a node counts as dead. */
@@ -261,7 +296,7 @@ public final class SessionKeeper
         link.confirmLeader();
         connection.served();
         current.attached();
-        keepAlives.send(current);
+        keepAlives.catchUp(current);
     }
 
     /** Fails all waiting calls. */
@@ -304,11 +339,12 @@ public final class SessionKeeper
 
     @Override
     public void lost(ClientSession current, LossReason reason, String explanation) {
-        if (current != session) {
+        if (current != session || loop.generation().hasFailed()) {
             return;
         }
         LOG.warn("session {} is lost: {}", current, Errors.of(reason, explanation));
         hasLostSession = true;
+        ending = current;
         session = null;
         stopTimers();
         ClientSession.Leftovers leftovers =
@@ -316,6 +352,7 @@ public final class SessionKeeper
         usedNumbers = leftovers.lastNumber();
         leftovers.releases().forEach(release -> release.lost(reason));
         events.lost(reason);
+        ending = null;
         if (reason == LossReason.LEASE_RAN_OUT) {
             closer.close(current);
         }
@@ -360,6 +397,7 @@ public final class SessionKeeper
 
         owner.served();
         ClientSession current = session;
+        ending = current;
         session = null;
         stopTimers();
         List<ReleaseCall> releases = List.of();

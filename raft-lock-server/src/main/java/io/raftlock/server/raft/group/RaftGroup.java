@@ -437,6 +437,16 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     @Override
+    public int unheldFormatOfAll() {
+        return formats.unheldOfAll(members.others());
+    }
+
+    /** Keeps all leaders from raising the format above this one by themselves. Before the start. */
+    public void holdFormat(int limit) {
+        formats.hold(limit);
+    }
+
+    @Override
     public List<String> memberAddresses() {
         Node running = node;
         return running == null

@@ -11,7 +11,8 @@ record FormatProcessor(PeerFormats formats, Introductions introductions)
 
     @Override
     public void handleRequest(RpcContext context, Message request) {
-        context.sendResponse(IntroductionText.answer(formats.own(), introductions.own()));
+        context.sendResponse(
+                IntroductionText.answer(formats.own(), formats.limit(), introductions.own()));
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.List;
  */
 final class IntroductionText {
     private static final int FIELD = 15;
+    private static final int FORMAT_LIMIT_FIELD = 14;
 
     private IntroductionText() {}
 
@@ -26,8 +27,18 @@ final class IntroductionText {
         return Empty.newBuilder().setUnknownFields(field(text)).build();
     }
 
-    static Int32Value answer(int format, String text) {
-        return Int32Value.newBuilder().setValue(format).setUnknownFields(field(text)).build();
+    static Int32Value answer(int format, int formatLimit, String text) {
+        UnknownFieldSet fields =
+                field(text).toBuilder().mergeVarintField(FORMAT_LIMIT_FIELD, formatLimit).build();
+        return Int32Value.newBuilder().setValue(format).setUnknownFields(fields).build();
+    }
+
+    /** Returns the format above which the peer lets only an operator raise the cluster. */
+    static int formatLimitIn(Int32Value answer) {
+        List<Long> found = answer.getUnknownFields().getField(FORMAT_LIMIT_FIELD).getVarintList();
+        return found.isEmpty()
+                ? answer.getValue()
+                : (int) Math.min(answer.getValue(), found.get(0));
     }
 
     /** Returns the introduction in a request or an answer, or an empty text. */

@@ -118,7 +118,11 @@ final class NettyRpcClient implements RpcClient {
         InvokeCallback onAnswer =
                 (answer, failure) -> {
                     if (answer instanceof Int32Value format) {
-                        settings.formats().set(peer, format.getValue());
+                        settings.formats()
+                                .set(
+                                        peer,
+                                        format.getValue(),
+                                        IntroductionText.formatLimitIn(format));
                     }
                 };
         try {

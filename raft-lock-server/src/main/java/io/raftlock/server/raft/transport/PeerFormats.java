@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.ToIntFunction;
 
 /**
  * The newest format of entries and snapshots that each peer reads, as it says itself. Each peer is
@@ -13,7 +14,15 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class PeerFormats {
     private final int own;
-    private final ConcurrentMap<Endpoint, Integer> formats = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Endpoint, Support> formats = new ConcurrentHashMap<>();
+    private volatile int limit;
+
+    /**
+     * @param limit above which only an operator may raise the format
+     */
+    private record Support(int newest, int limit) {
+        static final Support UNKNOWN = new Support(0, 0);
+    }
 
     /**
      * Creates the formats that one node knows.
@@ -22,6 +31,16 @@ public final class PeerFormats {
      */
     public PeerFormats(int own) {
         this.own = own;
+        limit = own;
+    }
+
+    /** Sets the limit that this node tells its peers. */
+    public void hold(int format) {
+        limit = Math.min(own, format);
+    }
+
+    int limit() {
+        return limit;
     }
 
     int own() {
@@ -32,8 +51,8 @@ public final class PeerFormats {
         return formats.containsKey(peer);
     }
 
-    void set(Endpoint peer, int format) {
-        formats.put(peer, format);
+    void set(Endpoint peer, int format, int itsLimit) {
+        formats.put(peer, new Support(format, itsLimit));
     }
 
     void forget(Endpoint peer) {
@@ -45,10 +64,18 @@ public final class PeerFormats {
      * unknown.
      */
     public int ofAll(Collection<Endpoint> peers) {
-        int newest = own;
-        for (Endpoint peer : peers) {
-            newest = Math.min(newest, formats.getOrDefault(peer, 0));
-        }
-        return newest;
+        return lowest(own, peers, Support::newest);
+    }
+
+    /** Returns the same, within the limits of all. */
+    public int unheldOfAll(Collection<Endpoint> peers) {
+        return lowest(limit, peers, Support::limit);
+    }
+
+    private int lowest(int ofThisNode, Collection<Endpoint> peers, ToIntFunction<Support> format) {
+        return peers.stream()
+                .map(peer -> formats.getOrDefault(peer, Support.UNKNOWN))
+                .mapToInt(format)
+                .reduce(ofThisNode, Math::min);
     }
 }

@@ -49,6 +49,22 @@ class MixedVersionsTest {
     }
 
     @Test
+    void oneMemberHoldsTheFormatForAll() throws Exception {
+        try (TestGroup group = new TestGroup(root, 3)) {
+            group.start("n1");
+            group.start("n2");
+            RaftGroup holding = group.node("n3", Formats.NEWEST);
+            holding.holdFormat(OLD);
+            group.start("n3", holding);
+            for (RaftGroup node : group.nodes.values()) {
+                TestGroup.await(() -> node.formatOfAll() == Formats.NEWEST, "format of all");
+                TestGroup.await(() -> node.unheldFormatOfAll() == OLD, "the held format");
+            }
+            assertThat(group.fatal).isEmpty();
+        }
+    }
+
+    @Test
     void aNodeThatIsTooOldForTheLogStopsAndSaysWhatToDo() throws Exception {
         try (TestGroup group = TestGroup.started(root, 3)) {
             group.perform(new Command.RaiseFormat(Formats.NEWEST));

@@ -1,0 +1,67 @@
+package io.raftlock.client.internal.base;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Calls the application's log or meters on behalf of the client's threads, which must not wait for
+ * them. Calls that find the queue full are dropped. For use by any thread.
+ */
+public final class Diagnostics {
+    private static final long IDLE_MILLIS = 500;
+
+    private final AtomicLong dropped = new AtomicLong();
+    private final ThreadPoolExecutor thread;
+
+    public Diagnostics(String threadName, int capacity) {
+        thread =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        IDLE_MILLIS,
+                        TimeUnit.MILLISECONDS,
+                        new LinkedBlockingQueue<>(capacity),
+                        task -> ClientThreads.daemon(threadName, task),
+                        (task, full) -> dropped.incrementAndGet());
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    /** Makes the call: later if this is a thread of the client, and otherwise at once. */
+    public void run(Runnable call) {
+        if (ClientThreads.isCurrent()) {
+            enqueue(call);
+        } else {
+            call.run();
+        }
+    }
+
+    private void enqueue(Runnable call) {
+        try {
+            thread.execute(call);
+        } catch (OutOfMemoryError noThread) {
+            dropped.incrementAndGet();
+        }
+    }
+
+    /** Returns how many calls were dropped since this was last asked. */
+    long takeDropped() {
+        return dropped.getAndSet(0);
+    }
+
+    /** Waits for the calls so far, until the time is up or the thread is interrupted. */
+    void flush(long nanos) {
+        if (thread.getPoolSize() == 0) {
+            return;
+        }
+        CountDownLatch done = new CountDownLatch(1);
+        enqueue(done::countDown);
+        try {
+            boolean unused = done.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

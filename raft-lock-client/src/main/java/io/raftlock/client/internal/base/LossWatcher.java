@@ -1,0 +1,110 @@
+package io.raftlock.client.internal.base;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The thread that notices losses when an event loop is stuck or dead. It runs while there is
+ * anything to watch, never logs, and allocates nothing itself, so that it also works on a full
+ * heap. For use by any thread.
+ */
+public final class LossWatcher {
+    /** The watcher of all clients in this process. */
+    public static final LossWatcher SHARED = new LossWatcher();
+
+    /** The longest time between two checks. */
+    public static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Something that is checked again and again. */
+    public interface Watch {
+        /** Returns the nanoseconds until the next check at the latest. Is repeated if it throws. */
+        long check();
+    }
+
+    private volatile Watch[] watches = new Watch[0];
+    private volatile @Nullable Thread thread;
+
+    /** Runs callbacks when the process cannot start another thread. */
+    private volatile @Nullable ThreadPoolExecutor spare;
+
+    private LossWatcher() {}
+
+    public synchronized void add(Watch watch) {
+        if (watches.length == 0) {
+            start();
+        }
+        Watch[] more = Arrays.copyOf(watches, watches.length + 1);
+        more[watches.length] = watch;
+        watches = more;
+        LockSupport.unpark(thread);
+    }
+
+    private void start() {
+        Thread watcher = ClientThreads.daemon("raft-lock-watcher", this::run);
+        thread = watcher;
+        watcher.start();
+        ThreadPoolExecutor one =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        task -> ClientThreads.daemon("raft-lock-spare", task));
+        one.prestartCoreThread();
+        spare = one;
+    }
+
+    public synchronized void remove(Watch watch) {
+        watches = Arrays.stream(watches).filter(each -> each != watch).toArray(Watch[]::new);
+        if (watches.length == 0 && spare != null) {
+            spare.shutdown();
+            spare = null;
+            Thread ending = thread;
+            thread = null;
+            LockSupport.unpark(ending);
+        }
+    }
+
+    /** Runs the task on a thread that was started in advance; false if that one is busy. */
+    boolean runOnSpareThread(Runnable task) {
+        Executor executor = spare;
+        if (executor == null) {
+            return false;
+        }
+        try {
+            executor.execute(task);
+            return true;
+        } catch (RejectedExecutionException | OutOfMemoryError busy) {
+            return false;
+        }
+    }
+
+    private void run() {
+        while (thread == Thread.currentThread()) {
+            long nanos = PERIOD_NANOS;
+            for (Watch watch : watches) {
+                nanos = Math.min(nanos, check(watch));
+            }
+            boolean unused = Thread.interrupted();
+            LockSupport.parkNanos(this, nanos);
+        }
+    }
+
+    private static long check(Watch watch) {
+        try {
+            return watch.check();
+        } catch (Throwable outOfResources) {
+            return RETRY_NANOS;
+        }
+    }
+}

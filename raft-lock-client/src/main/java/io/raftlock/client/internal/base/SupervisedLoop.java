@@ -1,0 +1,249 @@
+package io.raftlock.client.internal.base;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * A loop that restarts its client when a task throws, because the client's state may then be half
+ * updated. For use by any thread, like any {@link Loop}.
+ *
+ * <p>A failure ends the current {@link Generation} without allocating anything. The restart needs
+ * memory, so it is tried again until it succeeds. No other task runs before that.
+ */
+public final class SupervisedLoop implements Loop {
+    private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
+
+    /** A class that fails to initialize on a full heap is unusable for good, so restarts wait. */
+    private static final int HEADROOM_BYTES = 256 * 1024;
+
+    private final Loop loop;
+    private final Throwable threadDied = new ThreadDied();
+    private final Runnable onThreadDeath = this::threadHasDied;
+    private final Runnable restartTask = this::restartIfFailed;
+    private final LossWatcher.Watch ownWatch = this::check;
+    private final Set<OpenCall> openCalls = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lastCall = new AtomicLong();
+    private volatile Generation current = new Generation();
+    private volatile Runnable restart = () -> {};
+    private volatile boolean isShutDown;
+
+    /** The client's life between two failures. Its timers, connections and leases end with it. */
+    public final class Generation {
+        private volatile @Nullable Throwable failure;
+
+        /** Returns what ended it, or null. */
+        public @Nullable Throwable failure() {
+            return failure;
+        }
+
+        public boolean hasFailed() {
+            return failure != null;
+        }
+
+        /** Runs the task, unless this generation has ended. Loop thread. */
+        public void run(Runnable task) {
+            if (failure == null) {
+                try {
+                    task.run();
+                } catch (Throwable thrown) {
+                    fail(thrown);
+                }
+            }
+        }
+
+        /** Ends this generation, and has the client restarted. Never throws. */
+        public void fail(Throwable cause) {
+            end(cause);
+            try {
+                loop.execute(restartTask);
+            } catch (Throwable notPosted) {
+                // The next check tries again, unless the client is closed.
+            }
+        }
+
+        private void end(Throwable cause) {
+            if (failure == null) {
+                failure = cause;
+            }
+        }
+    }
+
+    /** Created in advance, and without a stack trace that would refer to the client's creator. */
+    private static final class ThreadDied extends Exception {
+        private static final long serialVersionUID = 1;
+
+        ThreadDied() {
+            super(
+                    "its I/O thread died, most likely because the JVM ran out of memory",
+                    null,
+                    false,
+                    false);
+        }
+    }
+
+    /** A call that somebody waits for. Kept apart from the state that a failure may damage. */
+    private record OpenCall(long sequence, CallPromise<?> promise, Consumer<Throwable> fail) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof OpenCall call && call.sequence == sequence;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(sequence);
+        }
+    }
+
+    public SupervisedLoop(Loop loop) {
+        this.loop = loop;
+    }
+
+    /**
+     * Starts the supervision.
+     *
+     * @param restartClient replaces the client's state, on the loop; is repeated if it throws
+     */
+    public void start(Runnable restartClient) {
+        restart = restartClient;
+        loop.watch(ownWatch);
+    }
+
+    public Generation generation() {
+        return current;
+    }
+
+    /**
+     * Runs the first step of a call on the loop, unless the call is settled by then.
+     *
+     * @param fail settles the promise if the client restarts first
+     * @throws RejectedExecutionException after {@link #shutDown}
+     */
+    public void submit(CallPromise<?> promise, Consumer<Throwable> fail, Runnable step) {
+        OpenCall call = new OpenCall(lastCall.incrementAndGet(), promise, fail);
+        promise.afterSettling(() -> openCalls.remove(call));
+        openCalls.add(call);
+        try {
+            execute(
+                    () -> {
+                        if (!promise.isSettled()) {
+                            step.run();
+                        }
+                    });
+        } catch (RejectedExecutionException closed) {
+            openCalls.remove(call);
+            throw closed;
+        }
+    }
+
+    /** The task is dropped if the client has failed and cannot restart yet. */
+    @Override
+    public void execute(Runnable task) {
+        loop.execute(
+                () -> {
+                    restartIfFailed();
+                    current.run(task);
+                });
+    }
+
+    @Override
+    public Timer schedule(Runnable task, long delayNanos) {
+        Generation generation = current;
+        return loop.schedule(() -> generation.run(task), delayNanos);
+    }
+
+    private void threadHasDied() {
+        current.end(threadDied);
+    }
+
+    private long check() {
+        loop.replaceDeadThread(onThreadDeath);
+        if (current.hasFailed() && !isShutDown) {
+            loop.execute(restartTask);
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private void restartIfFailed() {
+        Throwable cause = current.failure;
+        if (cause == null) {
+            return;
+        }
+        try {
+            byte[] unused = new byte[HEADROOM_BYTES];
+            // Calls from now on, such as those of woken callers, belong to the next generation.
+            List<OpenCall> calls =
+                    openCalls.stream()
+                            .sorted(Comparator.comparingLong(OpenCall::sequence))
+                            .toList();
+            current = new Generation();
+            restart.run();
+            calls.forEach(call -> end(call, cause));
+            if (!(isShutDown && cause instanceof RejectedExecutionException)) {
+                LOG.warn(
+                        "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
+                        cause);
+            }
+        } catch (Throwable again) {
+            current.end(cause);
+        }
+    }
+
+    private void end(OpenCall call, Throwable cause) {
+        call.fail.accept(cause);
+        if (openCalls.contains(call)) {
+            // It was settled before, and the failure kept its caller from hearing of that.
+            call.promise.wakeAgain();
+            openCalls.remove(call);
+        }
+    }
+
+    @Override
+    public void shutDown() {
+        isShutDown = true;
+        loop.execute(restartTask);
+        loop.unwatch(ownWatch);
+        loop.shutDown();
+    }
+
+    @Override
+    public long nanoTime() {
+        return loop.nanoTime();
+    }
+
+    @Override
+    public boolean inLoop() {
+        return loop.inLoop();
+    }
+
+    @Override
+    public void park(Object blocker, long nanos) {
+        loop.park(blocker, nanos);
+    }
+
+    @Override
+    public void unpark(Thread thread) {
+        loop.unpark(thread);
+    }
+
+    @Override
+    public void startThread(String name, Runnable task) {
+        loop.startThread(name, task);
+    }
+
+    @Override
+    public void watch(LossWatcher.Watch watch) {
+        loop.watch(watch);
+    }
+
+    @Override
+    public void unwatch(LossWatcher.Watch watch) {
+        loop.unwatch(watch);
+    }
+}

@@ -1,0 +1,55 @@
+package io.raftlock.client.internal.calls;
+
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.protocol.ExtraTerm;
+import io.raftlock.protocol.ProtocolLimits;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tracks the holds that each thread has acquired one within another; see {@link
+ * ExtraTerm#NESTED_IN}. For use by any thread.
+ *
+ * <p>A hold counts only while all those around it last. So a thread that keeps acquiring grants and
+ * passing them on to others cannot bypass a set for ever.
+ */
+final class Nesting {
+    /** The outermost first. Weak, because a thread may outlive the client and the application. */
+    private final ThreadLocal<List<WeakReference<Hold>>> stacks =
+            ThreadLocal.withInitial(ArrayList::new);
+
+    /** Tells the call which hold it is nested in, unless the cluster can see that by its owner. */
+    void begin(AcquireCall call) {
+        List<WeakReference<Hold>> stack = stacks.get();
+        Hold innermost = null;
+        boolean hasOtherOwner = false;
+        for (int depth = 0; depth < stack.size(); depth++) {
+            Hold hold = stack.get(depth).get();
+            if (hold == null || hold.hasEnded()) {
+                stack.subList(depth, stack.size()).clear();
+                break;
+            }
+            innermost = hold;
+            hasOtherOwner |=
+                    hold.owner() != call.owner()
+                            && (call.isTry() || !call.spec().inUse().contains(hold.number()));
+        }
+        if (innermost != null && hasOtherOwner && hasRoom(stack)) {
+            call.nestIn(innermost);
+        }
+    }
+
+    void acquired(Hold hold) {
+        List<WeakReference<Hold>> stack = stacks.get();
+        if (hasRoom(stack)) {
+            stack.add(new WeakReference<>(hold));
+        }
+    }
+
+    private static boolean hasRoom(List<WeakReference<Hold>> stack) {
+        return stack.size() < ProtocolLimits.MAX_LOCKS_IN_SET;
+    }
+}

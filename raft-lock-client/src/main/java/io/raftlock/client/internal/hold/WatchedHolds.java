@@ -1,0 +1,65 @@
+package io.raftlock.client.internal.hold;
+
+import io.raftlock.client.internal.base.Callbacks;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.base.LossWatcher;
+
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The holds whose owners wait to hear of a loss. Tells them if the loop does not. Any thread may
+ * add and remove holds; the loss watcher checks them.
+ */
+public final class WatchedHolds implements LossWatcher.Watch {
+    /** Each hold delays the next scan by this much, which bounds the cost of very many. */
+    private static final long REST_NANOS_PER_HOLD = TimeUnit.MICROSECONDS.toNanos(5);
+
+    private final Loop loop;
+    private final Callbacks callbacks;
+    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+    private long nextScanNanos;
+
+    public WatchedHolds(Loop loop, Callbacks callbacks) {
+        this.loop = loop;
+        this.callbacks = callbacks;
+        nextScanNanos = loop.nanoTime();
+    }
+
+    public void add(Hold hold) {
+        holds.add(hold);
+    }
+
+    public void remove(Hold hold) {
+        if (!holds.isEmpty()) {
+            holds.remove(hold);
+        }
+    }
+
+    @Override
+    public long check() {
+        callbacks.resume();
+        long nowNanos = loop.nanoTime();
+        if (nowNanos - nextScanNanos < 0) {
+            return nextScanNanos - nowNanos;
+        }
+        nextScanNanos = nowNanos + REST_NANOS_PER_HOLD * holds.size();
+        return holds.isEmpty() ? Long.MAX_VALUE : scan();
+    }
+
+    private long scan() {
+        long nextNanos = Long.MAX_VALUE;
+        for (Iterator<Hold> each = holds.iterator(); each.hasNext(); ) {
+            Hold hold = each.next();
+            if (hold.isHeld()) {
+                nextNanos = Math.min(nextNanos, hold.leftNanos());
+            } else {
+                hold.reportIfLost(callbacks);
+                each.remove();
+            }
+        }
+        return nextNanos;
+    }
+}

@@ -1,0 +1,90 @@
+package io.raftlock.client.internal.link;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.Future;
+import io.raftlock.client.internal.base.ClientThreads;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One I/O thread. Netty lets it die on an {@link Error}, so it can be replaced. For use by any
+ * thread.
+ */
+final class IoThread {
+    private static final String NAME = "raft-lock-io";
+    private static final long STOP_SECONDS = 2;
+
+    private volatile EventLoop loop = newLoop();
+
+    /** Null until the loop has started. */
+    private volatile @Nullable Thread thread;
+
+    /** The kind of thread that accesses Netty's buffers fast. */
+    private static final class FastThread extends FastThreadLocalThread
+            implements ClientThreads.Own {
+        FastThread(Runnable task) {
+            super(ClientThreads.rootGroup(), task, NAME);
+        }
+    }
+
+    /** Netty 4.2 has deprecated this group, and 4.1 does not know its successor. */
+    @SuppressWarnings("deprecation")
+    private EventLoop newLoop() {
+        return new NioEventLoopGroup(1, this::newThread).next();
+    }
+
+    private Thread newThread(Runnable task) {
+        // This kind always inherits thread-locals, so it is created on a thread that has none.
+        Thread maker =
+                ClientThreads.daemon(
+                        NAME + "-maker",
+                        () -> thread = ClientThreads.isolated(() -> new FastThread(task)));
+        thread = null;
+        maker.start();
+        joinUninterruptibly(maker);
+        Thread made = thread;
+        if (made == null) {
+            throw new OutOfMemoryError("cannot create the client's I/O thread");
+        }
+        return made;
+    }
+
+    private static void joinUninterruptibly(Thread other) {
+        boolean isInterrupted = false;
+        while (other.isAlive()) {
+            try {
+                other.join();
+            } catch (InterruptedException interrupted) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Whether that loop was this one's, and will run nothing more. Allocates nothing. */
+    boolean hasDied(EventLoop used) {
+        Thread running = thread;
+        return used != loop || (running != null && running.getState() == Thread.State.TERMINATED);
+    }
+
+    /** Returns the loop: a new one if the last has died. */
+    synchronized EventLoop liveLoop() {
+        if (hasDied(loop)) {
+            EventLoop next = newLoop();
+            thread = null;
+            loop = next;
+        }
+        return loop;
+    }
+
+    synchronized void stop() {
+        thread = null;
+        Future<?> unused = loop.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS);
+    }
+}

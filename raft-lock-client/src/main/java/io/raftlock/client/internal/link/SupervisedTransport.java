@@ -1,0 +1,95 @@
+package io.raftlock.client.internal.link;
+
+import io.raftlock.client.internal.base.SupervisedLoop;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.ResponseFrame;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The connections of one generation of a client. They fall silent when it fails. Owned by the loop.
+ */
+public final class SupervisedTransport implements Transport {
+    private final Transport transport;
+    private final SupervisedLoop.Generation generation;
+    private final Set<Supervised> open = new LinkedHashSet<>();
+
+    public SupervisedTransport(Transport transport, SupervisedLoop.Generation generation) {
+        this.transport = transport;
+        this.generation = generation;
+    }
+
+    @Override
+    public Connection connect(Address address, Listener listener) {
+        Supervised connection = new Supervised(listener);
+        if (!generation.hasFailed()) {
+            open.add(connection);
+            connection.socket = transport.connect(address, connection);
+        }
+        return connection;
+    }
+
+    @Override
+    public void reset() {
+        for (Supervised connection : List.copyOf(open)) {
+            // First, so that a connection that cannot be closed does not prevent every restart.
+            open.remove(connection);
+            if (connection.socket != null) {
+                connection.socket.abort();
+            }
+        }
+        transport.reset();
+    }
+
+    private final class Supervised implements Connection, Listener {
+        private final Listener listener;
+        private @Nullable Connection socket;
+
+        Supervised(Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void send(RequestFrame frame) {
+            if (socket != null && !generation.hasFailed()) {
+                socket.send(frame);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (open.remove(this) && socket != null) {
+                socket.close();
+            }
+        }
+
+        @Override
+        public boolean showsCertificate() {
+            return socket != null && socket.showsCertificate();
+        }
+
+        @Override
+        public void connected() {
+            generation.run(listener::connected);
+        }
+
+        @Override
+        public void received(ResponseFrame frame) {
+            generation.run(() -> listener.received(frame));
+        }
+
+        @Override
+        public void closed(String reason) {
+            generation.run(() -> listener.closed(reason));
+        }
+
+        @Override
+        public void failed(Error cause) {
+            generation.fail(cause);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.raftlock.connection;
+
+import io.raftlock.protocol.ProtocolLimits;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Page sizes and caps that must affect no result. The simulation draws tiny ones. Not public API.
+ *
+ * @param waitsPerKeepAlive requests that one keep-alive asks about
+ * @param recallsPerKeepAlive recalls that its response repeats
+ * @param deferredTries tries for cached locks that the leader keeps until their clients respond
+ * @param expiries of sessions, and of leases, that the leader has in flight
+ * @param cachedLocks of one client
+ */
+public record InternalLimits(
+        int waitsPerKeepAlive,
+        int recallsPerKeepAlive,
+        int deferredTries,
+        int expiries,
+        int cachedLocks) {
+    public static final InternalLimits STANDARD =
+            new InternalLimits(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE, 128, 1_024, 512, 10_000);
+
+    /** The forced releases that the cluster remembers for a session. Part of the log format. */
+    public static final int FORCED_RELEASES_KEPT = 128;
+
+    /** Splits request numbers over keep-alives. There is at least one page. */
+    public List<List<Long>> pages(List<Long> numbers) {
+        List<List<Long>> pages = new ArrayList<>();
+        for (int from = 0; from == 0 || from < numbers.size(); from += waitsPerKeepAlive) {
+            pages.add(numbers.subList(from, Math.min(numbers.size(), from + waitsPerKeepAlive)));
+        }
+        return pages;
+    }
+}

@@ -1,0 +1,28 @@
+package io.raftlock.cli;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+
+import picocli.CommandLine.Command;
+
+/** Raises a log format that is held. */
+@Command(
+        name = "finalize-upgrade",
+        description = {
+            "Raises the log format that hold-format keeps back.",
+            "All members must be upgraded and running. Afterwards, the upgrade cannot be rolled back."
+        },
+        footer = "  raft-lock finalize-upgrade",
+        mixinStandardHelpOptions = true)
+final class FinalizeUpgradeCommand extends LeaderCommand {
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        leader.ask(new Request.FinalizeUpgrade(cluster.adminSecret()), Response.Done.class);
+        int format = leader.ask(new Request.DescribeNode(), Response.NodeInfo.class).newestFormat();
+        output.print(
+                JsonText.object().put("outcome", "done").put("format", format),
+                "the upgrade is final: the log has format " + format);
+        return ExitCode.OK;
+    }
+}

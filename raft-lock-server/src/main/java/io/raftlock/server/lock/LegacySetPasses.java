@@ -1,0 +1,80 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+
+/** Bounds how often a waiting set is passed in format 6. Kept so that old logs replay unchanged. */
+final class LegacySetPasses {
+    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long MAX_PAUSE_MILLIS = 3_600_000;
+
+    private final Locks locks;
+
+    LegacySetPasses(Locks locks) {
+        this.locks = locks;
+    }
+
+    /**
+     * Returns the set's record after another pass, or null if it may not be passed now.
+     *
+     * <p>A pass that cannot go on for ever is free: see {@link #isFree}. Beside those, the set is
+     * passed once on each lock. If it still waits after a pause, its blockers may need more than
+     * that, so a new round begins. The pause doubles each time, and so outlasts in the end any
+     * holds that merely overlap.
+     *
+     * @param token that the passing claim would get
+     */
+    @Nullable SetPass afterPass(Claim set, Claim passing, long token, long clockMillis) {
+        SetPass before = locks.passes().of(set);
+        int wanted = SetPasses.bits(set, passing);
+        long roundToken = before == null ? token : before.roundToken();
+        int passed = before == null ? 0 : before.passedLocks();
+        long pauseMillis = before == null ? FIRST_PAUSE_MILLIS : before.pauseMillis();
+        if (before != null && (passed & wanted) != 0 && !isFree(set, wanted, roundToken)) {
+            if (clockMillis < before.lastPassMillis() + pauseMillis) {
+                return null;
+            }
+            roundToken = token;
+            passed = 0;
+            pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
+        }
+        passed |= isFree(set, wanted, roundToken) ? 0 : wanted;
+        return new SetPass(
+                set.session(), set.number(), roundToken, passed, pauseMillis, clockMillis);
+    }
+
+    /** Returns when a set that may not be passed now can begin another round. */
+    long nextRoundMillis(Claim set) {
+        SetPass pass = Objects.requireNonNull(locks.passes().of(set));
+        return pass.lastPassMillis() + pass.pauseMillis();
+    }
+
+    /**
+     * Whether the set could not be granted anyway, because of an earlier waiter or a hold from
+     * before the round. Or whether the wanted locks sort after one of the set's that is held: such
+     * passes come to an end, and are all that callers need who lock in the order of the names.
+     */
+    private boolean isFree(Claim set, int wanted, long roundToken) {
+        List<LockName> names = set.names();
+        LockName firstHeld = null;
+        LockName firstWanted = null;
+        for (int at = 0; at < names.size(); at++) {
+            Lock lock = locks.get(names.get(at));
+            Grant hold = lock.oldestGrant();
+            if (!set.equals(lock.head()) || (hold != null && hold.token() < roundToken)) {
+                return true;
+            }
+            firstHeld = hold == null ? firstHeld : first(firstHeld, lock.name());
+            firstWanted = (wanted & (1 << at)) == 0 ? firstWanted : first(firstWanted, lock.name());
+        }
+        return firstHeld != null && firstWanted != null && firstHeld.compareTo(firstWanted) < 0;
+    }
+
+    private static LockName first(@Nullable LockName one, LockName other) {
+        return one != null && one.compareTo(other) < 0 ? one : other;
+    }
+}

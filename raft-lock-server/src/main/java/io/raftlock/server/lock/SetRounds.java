@@ -1,0 +1,140 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Decides when a request passes a set that waits for its session, but perhaps not for its caller.
+ * Owned by the state machine.
+ *
+ * <p>Such requests pass in rounds that must come to an end: see {@link #admits}. If the set still
+ * waits after a pause, one of its blockers may need another lock, so a new round begins. Pauses
+ * grow until they outlast holds that merely overlap. They at most double, and grow by little more
+ * than the round has lasted, so time in which nobody works does not compound.
+ */
+final class SetRounds {
+    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long PAUSED = 0;
+    private static final int ALL_LOCKS = -1;
+
+    private final Sessions sessions;
+    private final Locks locks;
+
+    SetRounds(Sessions sessions, Locks locks) {
+        this.sessions = sessions;
+        this.locks = locks;
+    }
+
+    /**
+     * Returns the set's record after the claim has passed it, or null if it has to wait.
+     *
+     * @param token that the claim would get
+     * @param waitsForCaller whether the set is known to wait for the claim's caller
+     */
+    @Nullable SetPass afterPass(
+            Claim set, Claim claim, long token, long clockMillis, BooleanSupplier waitsForCaller) {
+        SetPass round =
+                Objects.requireNonNullElseGet(
+                        locks.passes().of(set),
+                        () -> new SetPass(set.session(), set.number(), token, 0, 0, clockMillis));
+        int wanted = SetPasses.bits(set, claim);
+        boolean isNew = !sessions.get(claim.session()).isWaiting(claim.number());
+        if (admits(round, set, wanted, isNew)) {
+            return round.passedLocks() == ALL_LOCKS
+                    ? round
+                    : withPassedLocks(round, round.passedLocks() & ~wanted);
+        }
+        if (waitsForCaller.getAsBoolean()) {
+            return withPassedLocks(round, round.passedLocks() | wanted);
+        }
+        boolean isPauseOver = round.roundToken() == PAUSED && clockMillis >= endMillis(round);
+        return isPauseOver
+                ? new SetPass(
+                        set.session(),
+                        set.number(),
+                        token,
+                        ALL_LOCKS,
+                        round.pauseMillis(),
+                        clockMillis)
+                : null;
+    }
+
+    /** A request has to wait. Begins the pause if it is the first, and returns when that ends. */
+    long pause(Claim set, long clockMillis) {
+        SetPass round = locks.passes().of(set);
+        if (round == null || round.roundToken() != PAUSED) {
+            long lastMillis = round == null ? 0 : round.pauseMillis();
+            long workedMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
+            long pauseMillis =
+                    lastMillis + Math.max(FIRST_PAUSE_MILLIS, Math.min(lastMillis, workedMillis));
+            round =
+                    new SetPass(
+                            set.session(),
+                            set.number(),
+                            PAUSED,
+                            round == null ? 0 : round.passedLocks(),
+                            pauseMillis,
+                            clockMillis);
+            locks.passes().put(round);
+        }
+        return endMillis(round);
+    }
+
+    private static long endMillis(SetPass pause) {
+        return pause.lastPassMillis() + pause.pauseMillis();
+    }
+
+    /**
+     * Whether the set could not be granted anyway, because of an earlier waiter or a hold from
+     * before the round. Or whether the wanted locks sort after one whose hold was admitted like
+     * this, which is all that callers need who lock in name order. That ends with the first pause.
+     */
+    private boolean admits(SetPass round, Claim set, int wanted, boolean isNew) {
+        List<LockName> names = set.names();
+        LockName firstWanted =
+                IntStream.range(0, names.size())
+                        .filter(at -> (wanted & (1 << at)) != 0)
+                        .mapToObj(names::get)
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow();
+        for (int at = 0; at < names.size(); at++) {
+            Lock lock = locks.get(names.get(at));
+            Grant hold = lock.oldestGrant();
+            boolean isInOrder =
+                    (round.passedLocks() & (1 << at)) == 0
+                            && lock.name().compareTo(firstWanted) < 0;
+            if (!set.equals(lock.head())
+                    || (hold != null && (keepsOpen(round, hold, isNew) || isInOrder))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The first round lasts as long as the holds from before it. A later one is for the caller
+     * whose request began it, whose further requests can only be new ones.
+     */
+    private static boolean keepsOpen(SetPass round, Grant hold, boolean isNew) {
+        return round.pauseMillis() == 0
+                ? hold.token() < round.roundToken()
+                : isNew && hold.token() <= round.roundToken();
+    }
+
+    private static SetPass withPassedLocks(SetPass round, int bits) {
+        return new SetPass(
+                round.session(),
+                round.number(),
+                round.roundToken(),
+                bits,
+                round.pauseMillis(),
+                round.lastPassMillis());
+    }
+}
