@@ -7,6 +7,7 @@ import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
+import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
@@ -267,6 +268,12 @@ final class SimNode implements ReplicatedLog {
         }
         if (underWay.remove(next)) {
             next.settle(slot -> new Verdict.Done(effect.outcomes().get(slot)));
+            for (Outcome outcome : effect.outcomes()) {
+                // A late repeat is a sign of life too, even if its connection has closed since.
+                if (outcome instanceof Outcome.SessionOpened opened) {
+                    lifetimes.arrived(opened.session());
+                }
+            }
         }
         for (Notice notice : effect.notices()) {
             if (leading && notice instanceof Notice.SessionStarted) {
