@@ -334,7 +334,7 @@ public sealed interface Response {
      * @param startedEpochMillis by the node's wall clock; changes only with a restart
      * @param format of the log, as far as the node has applied it
      * @param newestFormat that the node can read
-     * @param isFormatHeld whether its configuration keeps the format from rising to that
+     * @param isFormatHeld whether it knows that a member keeps the format from rising to that
      */
     record NodeInfo(
             String version,

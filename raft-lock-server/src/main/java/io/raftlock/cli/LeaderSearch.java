@@ -117,6 +117,9 @@ final class LeaderSearch {
     }
 
     private String problem() {
+        if (obstacles.containsValue(NodeCalls.TOO_OLD)) {
+            return "a node is too old for this command, so upgrade all nodes first: ";
+        }
         if (named != null && retryNanos.containsKey(named)) {
             return ("the leader at %s is unreachable, so make that address reachable or, behind"
                             + " a load balancer, turn off session affinity: ")

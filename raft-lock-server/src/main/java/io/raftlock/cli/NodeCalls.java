@@ -35,6 +35,8 @@ import java.util.concurrent.TimeoutException;
  * the leader use a connection again. For use by any thread.
  */
 final class NodeCalls implements AutoCloseable {
+    static final String TOO_OLD = "runs an older version";
+
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private final EventLoopGroup eventLoop = new NioEventLoopGroup(1);
@@ -185,7 +187,7 @@ final class NodeCalls implements AutoCloseable {
     private static CompletableFuture<Response> ask(Connection connection, Request request) {
         return connection.conversation().understands(request)
                 ? connection.ask(request)
-                : failed("runs an older version");
+                : failed(TOO_OLD);
     }
 
     private static CompletableFuture<Response> failed(String why) {

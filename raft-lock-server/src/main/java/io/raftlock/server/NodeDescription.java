@@ -77,12 +77,14 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     @Override
     public Response info() {
         int format = log.read(LockStateMachine::format);
+        boolean isHeld =
+                whole.formatLimit() < Formats.NEWEST || log.unheldFormatOfAll() < log.formatOfAll();
         return new Response.NodeInfo(
                 ServerMetrics.VERSION,
                 startedEpochMillis,
                 format,
                 Formats.NEWEST,
-                Math.max(format, whole.formatLimit()) < Formats.NEWEST);
+                isHeld && format < Formats.NEWEST);
     }
 
     @Override

@@ -212,11 +212,32 @@ final class AdministrativeRequests {
                 answer(answers.notLeader());
             } else if (format.includes(newest)) {
                 answer(new Response.Done());
+            } else {
+                administration.handle(
+                        new Request.DescribeCluster(), cluster -> raiseFormat(newest, cluster));
+            }
+        }
+
+        /** A member that is down may be coming back with the old release, whatever it said last. */
+        private void raiseFormat(int newest, Response cluster) {
+            List<String> down =
+                    cluster instanceof Response.ClusterView view
+                            ? view.members().stream()
+                                    .filter(each -> !each.isReachable())
+                                    .map(each -> each.member().addresses().id())
+                                    .toList()
+                            : List.of();
+            if (!down.isEmpty()) {
+                answer(
+                        new Response.Refused(
+                                ErrorCode.CHANGE_REFUSED,
+                                "cannot reach %s: start all members with the new release first"
+                                        .formatted(String.join(", ", down))));
             } else if (log.formatOfAll() < newest) {
                 answer(
                         new Response.Refused(
                                 ErrorCode.CHANGE_REFUSED,
-                                "a member is down or cannot read log format %d: upgrade and start all members first"
+                                "a member cannot read log format %d: upgrade the nodes that \"raft-lock status\" shows without this version"
                                         .formatted(newest)));
             } else {
                 propose(

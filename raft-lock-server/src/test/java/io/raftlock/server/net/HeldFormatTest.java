@@ -6,6 +6,8 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
+import io.raftlock.protocol.MemberAddresses;
+import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -57,5 +59,18 @@ class HeldFormatTest {
         leader.log.formatOfAll = Formats.NEWEST;
         assertThat(((Response.Refused) client.ask(new Request.FinalizeUpgrade("wrong"))).code())
                 .isEqualTo(ErrorCode.DENIED);
+    }
+
+    @Test
+    void anUpgradeIsNotFinalizedWhileAMemberIsDown() {
+        leader.log.formatOfAll = Formats.NEWEST;
+        leader.administration.members.add(
+                new Response.MemberView(
+                        new Response.Member(
+                                new MemberAddresses("n3", "a:1", "a:2"), MemberState.VOTER),
+                        false,
+                        ""));
+        assertThat(((Response.Refused) finalizeUpgrade()).message()).startsWith("cannot reach n3");
+        assertThat(leader.log.read(LockStateMachine::format)).isEqualTo(Snapshot.LIFETIMES_FORMAT);
     }
 }

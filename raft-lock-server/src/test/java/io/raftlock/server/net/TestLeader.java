@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 /** The front end of a leader over a {@link FakeLog}, and clients with sessions at it. */
 final class TestLeader {
     final NodeClock clock = new NodeClock(System::nanoTime);
+    final FakeAdministration administration = new FakeAdministration();
     final FakeLog log;
     final ConnectedSessions sessions;
     final FrontEnd frontEnd;
@@ -90,7 +91,7 @@ final class TestLeader {
         frontEnd =
                 new FrontEnd(
                         new FakeFacts(),
-                        new FakeAdministration(),
+                        administration,
                         log,
                         clock,
                         sessions,
