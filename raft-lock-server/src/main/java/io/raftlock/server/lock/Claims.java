@@ -20,6 +20,7 @@ final class Claims {
     private final WorkBudget budget;
     private final Rules rules;
     private final Epoch epoch;
+    private final SetRounds rounds;
 
     private long clockMillis;
     private List<Notice> notices = List.of();
@@ -38,6 +39,7 @@ final class Claims {
         this.locks = locks;
         this.recalls = recalls;
         this.epoch = epoch;
+        rounds = new SetRounds(sessions, locks);
     }
 
     /**
@@ -155,7 +157,7 @@ final class Claims {
     }
 
     void endReservation(LogPosition at, Grant reservation) {
-        locks.passOn(reservation.claim(), withinBudget(at));
+        passOn(at, reservation.claim());
     }
 
     /** Ends a key that its holder deletes. */
@@ -264,6 +266,13 @@ final class Claims {
             }
         }
         session.remove(claim);
+        passOn(at, claim);
+    }
+
+    private void passOn(LogPosition at, Claim claim) {
+        if (rules.passesSetsByCaller()) {
+            rounds.holdEnds(claim, clockMillis);
+        }
         locks.passOn(claim, withinBudget(at));
     }
 

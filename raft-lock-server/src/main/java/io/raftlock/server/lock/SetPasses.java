@@ -34,6 +34,10 @@ final class SetPasses {
         return bits;
     }
 
+    boolean isEmpty() {
+        return bySet.isEmpty();
+    }
+
     void clear() {
         bySet.clear();
     }

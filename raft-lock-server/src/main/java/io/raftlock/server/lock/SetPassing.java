@@ -26,6 +26,7 @@ import java.util.function.Predicate;
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
     private static final long REVIEW_INTERVAL_MILLIS = 250;
+    private static final int LATEST_CANDIDATES = 4;
     private static final long SCATTER_FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
     private final Sessions sessions;
@@ -133,8 +134,9 @@ final class SetPassing {
     }
 
     /**
-     * Returns the waits that the claim waits for, and that only sets keep from their locks. Their
-     * order varies with the position: in a fixed one, callers could take turns for ever.
+     * Returns the waits that the claim waits for, and that only sets keep from their locks. The
+     * first varies with the position, or callers could take turns for ever. Three times in four it
+     * is one of the latest, as callers that hold nothing have mostly waited longer.
      */
     private List<Claim> candidates(LogPosition at, Claim from, WorkBudget.Search search) {
         List<Claim> found = new ArrayList<>();
@@ -150,7 +152,13 @@ final class SetPassing {
                                     return !found.isEmpty() && search.stepsLeft() <= stepsForPasses;
                                 },
                                 hold -> false);
-        Collections.rotate(found, Long.hashCode(at.value() * SCATTER_FACTOR));
+        found.sort(Claim.ORDER.reversed());
+        long scattered = at.value() * SCATTER_FACTOR;
+        int among =
+                scattered >>> 62 == 0 ? found.size() : Math.min(found.size(), LATEST_CANDIDATES);
+        if (among > 0) {
+            Collections.swap(found, 0, Math.floorMod(Long.hashCode(scattered), among));
+        }
         return found;
     }
 

@@ -16,11 +16,12 @@ import java.util.stream.IntStream;
  *
  * <p>Such requests pass in rounds that must come to an end: see {@link #admits}. If the set still
  * waits after a pause, one of its blockers may need another lock, so a new round begins. Pauses
- * grow until they outlast holds that merely overlap. They at most double, and grow by little more
- * than the round has lasted, so time in which nobody works does not compound.
+ * grow until they outlast holds that merely overlap. They grow by the time for which callers are
+ * seen to work, so time in which nobody works does not compound.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long MIN_GROWTH_MILLIS = 10;
     private static final long PAUSED = 0;
     private static final int ALL_LOCKS = -1;
 
@@ -60,7 +61,7 @@ final class SetRounds {
                         set.session(),
                         set.number(),
                         token,
-                        ALL_LOCKS,
+                        triesNameOrder(round) ? 0 : ALL_LOCKS,
                         round.pauseMillis(),
                         clockMillis)
                 : null;
@@ -73,7 +74,9 @@ final class SetRounds {
             long lastMillis = round == null ? 0 : round.pauseMillis();
             long workedMillis = round == null ? 0 : clockMillis - round.lastPassMillis();
             long pauseMillis =
-                    lastMillis + Math.max(FIRST_PAUSE_MILLIS, Math.min(lastMillis, workedMillis));
+                    Math.max(
+                            FIRST_PAUSE_MILLIS,
+                            lastMillis + MIN_GROWTH_MILLIS + Math.min(lastMillis, workedMillis));
             round =
                     new SetPass(
                             set.session(),
@@ -87,6 +90,42 @@ final class SetRounds {
         return endMillis(round);
     }
 
+    /** A hold is about to end. If it has lasted into a pause, its caller was working until now. */
+    void holdEnds(Claim claim, long clockMillis) {
+        Grant hold = locks.passes().isEmpty() ? null : locks.grantOf(claim);
+        if (hold == null) {
+            return;
+        }
+        for (LockName name : claim.names()) {
+            Claim set = locks.get(name).head();
+            SetPass pause = set == null ? null : locks.passes().of(set);
+            if (set != null
+                    && pause != null
+                    && pause.roundToken() == PAUSED
+                    && hold.sinceMillis() <= pause.lastPassMillis()) {
+                long workedMillis =
+                        Math.min(pause.pauseMillis(), clockMillis - pause.lastPassMillis());
+                locks.passes()
+                        .put(
+                                new SetPass(
+                                        set.session(),
+                                        set.number(),
+                                        PAUSED,
+                                        pause.passedLocks(),
+                                        pause.pauseMillis() + workedMillis / set.lockCount(),
+                                        pause.lastPassMillis()));
+            }
+        }
+    }
+
+    /**
+     * Name order lets callers finish who follow it, but lets others begin anew. Which kind they are
+     * is unknown, so it is switched off and on with each doubling of the pause.
+     */
+    private static boolean triesNameOrder(SetPass pause) {
+        return Long.numberOfLeadingZeros(pause.pauseMillis()) % 2 == 0;
+    }
+
     private static long endMillis(SetPass pause) {
         return pause.lastPassMillis() + pause.pauseMillis();
     }
@@ -94,7 +133,7 @@ final class SetRounds {
     /**
      * Whether the set could not be granted anyway, because of an earlier waiter or a hold from
      * before the round. Or whether the wanted locks sort after one whose hold was admitted like
-     * this, which is all that callers need who lock in name order. That ends with the first pause.
+     * this, which is all that callers need who lock in name order.
      */
     private boolean admits(SetPass round, Claim set, int wanted, boolean isNew) {
         List<LockName> names = set.names();

@@ -110,6 +110,10 @@ final class ClientProcess implements Loop {
             // The restart may fail as well.
             callsUntilError = world.chance.percent(30) ? world.chance.between(1, 5) : 0;
             world.timeline.trace(this, "meets", "an Error");
+            // Without memory, no call can end before the next attempt at a restart.
+            pausedUntilNanos =
+                    Math.max(
+                            pausedUntilNanos, world.timeline.nowNanos() + LossWatcher.PERIOD_NANOS);
             throw new InjectedError();
         }
     }

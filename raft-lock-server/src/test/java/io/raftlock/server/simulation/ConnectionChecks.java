@@ -57,6 +57,7 @@ final class ConnectionChecks {
             attach(opened.session());
         } else if (response instanceof Response.Attached again) {
             attach(again.session());
+            node.attached(again.session());
         } else if (response instanceof Response.KeptAlive answer) {
             checkNothingIsMissed(due, answer);
         } else if (due != null

@@ -57,7 +57,30 @@ enum Load {
         }
     },
 
-    /** The same with futures, of which the cluster cannot tell whose they are. They meet pauses. */
+    /** The same with a crowd of asynchronous chains. */
+    NESTED_CHAINS(3_000) {
+        @Override
+        void start(LoadRun run) {
+            List<String> names = new ArrayList<>(names(run).subList(0, 5));
+            Collections.shuffle(names, new Random(run.chance.number()));
+            Runnable worked = run.expectEvery(400, "nobody works");
+            Application workers = run.application();
+            for (int chains = 0; chains < 10; chains++) {
+                List<DistributedLock> locks =
+                        names.stream()
+                                .filter(name -> name.equals(names.get(4)) || run.chance.percent(50))
+                                .map(workers.client::lock)
+                                .toList();
+                workers.repeat(() -> run.await(chain(locks, worked)));
+            }
+            takeAsSet(run, names, 2_800);
+        }
+    },
+
+    /**
+     * The same with futures that threads wait for, of which the cluster cannot tell whose they are.
+     * They meet pauses.
+     */
     NESTED_FUTURES(10_000) {
         @Override
         void start(LoadRun run) {
@@ -321,6 +344,14 @@ enum Load {
         LockGrant grant =
                 style == 1 ? lock.acquire() : lock.tryAcquire(Duration.ofMinutes(1)).orElseThrow();
         return grant::release;
+    }
+
+    private static CompletableFuture<Void> chain(List<DistributedLock> locks, Runnable work) {
+        if (locks.isEmpty()) {
+            work.run();
+            return CompletableFuture.completedFuture(null);
+        }
+        return locks.get(0).runAsync(() -> chain(locks.subList(1, locks.size()), work));
     }
 
     private static void takeAsSet(LoadRun run, List<String> names, long longestMillis) {

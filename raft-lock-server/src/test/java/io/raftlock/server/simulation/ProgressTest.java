@@ -150,6 +150,17 @@ class ProgressTest {
 
     /** One session takes each lock of the set again as soon as its lease is over. */
     void aSetIsGrantedBesideGrantsThatOverlapForEver(long seed) {
+        aSetIsGrantedBesideLeases(seed, 1);
+    }
+
+    @Test
+    void theWaitOfASetGrowsOnlyInProportionToTheHolds() {
+        for (long seed = 1; seed <= 50; seed++) {
+            aSetIsGrantedBesideLeases(seed, 100);
+        }
+    }
+
+    private void aSetIsGrantedBesideLeases(long seed, long scale) {
         Random chance = new Random(seed);
         LockStateMachine machine = new LockStateMachine();
         apply(machine, 0, new Command.RaiseFormat(Formats.NEWEST));
@@ -169,13 +180,17 @@ class ProgressTest {
                         AcquireTerms.of(0, names.subList(1, names.size()), true));
         long[] numbers = new long[names.size()];
         long number = 0;
-        while (machine.clockMillis() < 60_000
+        while (machine.clockMillis() < 60_000 * scale
                 && !(machine.claimState(patient, 1) instanceof ClaimState.Holding)) {
             for (int at = 0; at < numbers.length; at++) {
                 if (machine.claimState(busy, numbers[at]) instanceof ClaimState.Gone) {
                     numbers[at] = ++number;
                     LockRequest lease =
-                            new LockRequest(names.get(at), number, 500 + chance.nextInt(1_500), "");
+                            new LockRequest(
+                                    names.get(at),
+                                    number,
+                                    (500 + chance.nextInt(1_500)) * scale,
+                                    "");
                     apply(
                             machine,
                             0,
@@ -184,7 +199,7 @@ class ProgressTest {
             }
             // After the first time, this is a retry.
             apply(machine, 0, Command.of(new Request.Acquire(patient, 1, 0, true, set)));
-            apply(machine, 10, new Command.Stamp());
+            apply(machine, 10 * scale, new Command.Stamp());
             machine.overdueHolds(machine.clockMillis(), 1)
                     .forEach(expiry -> apply(machine, 0, expiry));
         }

@@ -198,6 +198,15 @@ final class SimCluster {
                 });
     }
 
+    /**
+     * An Attach renews a session without clearing its checkpoint, and may arrive after its client
+     * has gone.
+     */
+    void heardAgain(SessionId session) {
+        noted.computeIfPresent(
+                session, (same, since) -> new Noted(ledMillis, beginnings, since.ttlMillis()));
+    }
+
     private static long graceMillis(long ttlMillis) {
         long nanos = Lifetimes.graceNanos(TimeUnit.MILLISECONDS.toNanos(ttlMillis));
         return TimeUnit.NANOSECONDS.toMillis(nanos);

@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
@@ -111,6 +112,10 @@ final class SimNode implements ReplicatedLog {
     /** Whether it believes so. */
     boolean leadsIn(long inTerm) {
         return leading && term == inTerm;
+    }
+
+    void attached(SessionId session) {
+        cluster.heardAgain(session);
     }
 
     Lane sockets() {

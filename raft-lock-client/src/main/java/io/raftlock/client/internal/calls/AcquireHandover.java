@@ -37,6 +37,7 @@ final class AcquireHandover {
     private final AcquireRouter router;
     private final RoundTrip roundTrip;
     private final OpenCalls openCalls;
+    private final Nesting nesting = new Nesting();
 
     AcquireHandover(ClientContext context, AcquireRouter router) {
         this.context = context;
@@ -69,7 +70,12 @@ final class AcquireHandover {
         }
     }
 
+    Nesting nesting() {
+        return nesting;
+    }
+
     void submit(AcquireCall call) {
+        nesting.begin(call);
         if (!openCalls.add(call)) {
             call.fail(() -> Errors.tooManyCalls(OpenCalls.MAX));
             return;

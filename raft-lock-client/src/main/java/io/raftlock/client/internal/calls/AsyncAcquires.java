@@ -112,8 +112,11 @@ public final class AsyncAcquires {
                 future.completeExceptionally(holds.giveUpSession(full));
                 return;
             }
-            if (!future.complete(value)) {
-                grant.ifPresent(AsyncAcquires::releaseUnwanted);
+            if (grant.isEmpty()) {
+                future.complete(value);
+            } else if (!handover.nesting()
+                    .within(promise.get().orElseThrow(), () -> future.complete(value))) {
+                releaseUnwanted(grant.get());
             }
         }
     }

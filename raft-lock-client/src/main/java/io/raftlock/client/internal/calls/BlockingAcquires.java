@@ -22,7 +22,6 @@ public final class BlockingAcquires {
     private final Loop loop;
     private final AcquireHandover handover;
     private final HoldCalls holds;
-    private final Nesting nesting = new Nesting();
 
     BlockingAcquires(ClientContext context, AcquireHandover handover, HoldCalls holds) {
         this.context = context;
@@ -87,7 +86,7 @@ public final class BlockingAcquires {
                 handover.newCall(
                         spec, handover.waitModeFor(nanos), CallPromise.forThisThread(loop), null);
         handover.reportOutage(call, nanos);
-        nesting.begin(call);
+
         handover.submit(call);
         call.promise().awaitInterruptibly(loop, deadline);
         if (!call.promise().isSettled() && loop.nanoTime() - deadline >= 0) {
@@ -124,7 +123,7 @@ public final class BlockingAcquires {
     private Optional<Hold> received(AcquireCall call) {
         try {
             Optional<Hold> hold = AcquireHandover.stillHeld(call.promise());
-            hold.ifPresent(nesting::acquired);
+            hold.ifPresent(handover.nesting()::acquired);
             return hold;
         } catch (OutOfMemoryError full) {
             throw holds.giveUpSession(full);
@@ -138,7 +137,7 @@ public final class BlockingAcquires {
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {
         loop.requireOffLoop();
         AcquireCall call = handover.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
-        nesting.begin(call);
+
         handover.submit(call);
         return call;
     }

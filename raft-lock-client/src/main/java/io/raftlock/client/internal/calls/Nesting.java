@@ -8,6 +8,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tracks the holds that each thread has acquired one within another; see {@link
@@ -39,6 +40,18 @@ final class Nesting {
         }
         if (innermost != null && hasOtherOwner && hasRoom(stack)) {
             call.nestIn(innermost);
+        }
+    }
+
+    /** Runs the dependents of a grant's future, whose acquires are nested in that grant. */
+    boolean within(Hold hold, BooleanSupplier dependents) {
+        List<WeakReference<Hold>> stack = stacks.get();
+        int depth = stack.size();
+        acquired(hold);
+        try {
+            return dependents.getAsBoolean();
+        } finally {
+            stack.subList(Math.min(depth, stack.size()), stack.size()).clear();
         }
     }
 
