@@ -9,6 +9,7 @@ import ch.qos.logback.core.AppenderBase;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.util.concurrent.Future;
+import io.raftlock.client.internal.base.LossWatcher;
 import io.raftlock.client.internal.link.IoThreads;
 import io.raftlock.client.internal.link.NettyLoop;
 import io.raftlock.client.internal.link.NettyTransport;
@@ -70,6 +71,25 @@ class TroubledApplicationTest extends SocketCluster {
         loop.execute(testEnded::join);
         interrupted.acquire();
         assertThat(grant.lost().toCompletableFuture().get()).isEqualTo(LossReason.LEASE_RAN_OUT);
+    }
+
+    /** As on a full heap, where every allocation waits for a collection. */
+    @Test
+    void anInterruptDoesNotWaitForOtherWatches() throws Exception {
+        build(builder());
+        lead();
+        LossWatcher.Watch slow =
+                () -> {
+                    testEnded.join();
+                    return Long.MAX_VALUE;
+                };
+        loop.watch(slow);
+        try {
+            loop.execute(testEnded::join);
+            assertThat(interrupted.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            loop.unwatch(slow);
+        }
     }
 
     @Test

@@ -11,13 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The thread that notices losses when an event loop is stuck or dead. It runs while there is
- * anything to watch, never logs, and allocates nothing itself, so that it also works on a full
- * heap. For use by any thread.
+ * A thread that notices losses when an event loop is stuck or dead. It runs while there is anything
+ * to watch, never logs, and allocates nothing itself, so that it also works on a full heap. For use
+ * by any thread.
  */
 public final class LossWatcher {
     /** The watcher of all clients in this process. */
-    public static final LossWatcher SHARED = new LossWatcher();
+    static final LossWatcher SHARED = new LossWatcher("raft-lock-watcher");
+
+    /** On a full heap, each allocation waits for a collection. These watches wait for none. */
+    private static final LossWatcher URGENT = new LossWatcher("raft-lock-interrupter");
 
     /** The longest time between two checks. */
     public static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -28,7 +31,14 @@ public final class LossWatcher {
     public interface Watch {
         /** Returns the nanoseconds until the next check at the latest. Is repeated if it throws. */
         long check();
+
+        /** Whether it must be on time, and allocates nothing. */
+        default boolean isUrgent() {
+            return false;
+        }
     }
+
+    private final String threadName;
 
     private volatile Watch[] watches = new Watch[0];
     private volatile @Nullable Thread thread;
@@ -36,7 +46,13 @@ public final class LossWatcher {
     /** Runs callbacks when the process cannot start another thread. */
     private volatile @Nullable ThreadPoolExecutor spare;
 
-    private LossWatcher() {}
+    private LossWatcher(String threadName) {
+        this.threadName = threadName;
+    }
+
+    public static LossWatcher of(Watch watch) {
+        return watch.isUrgent() ? URGENT : SHARED;
+    }
 
     public synchronized void add(Watch watch) {
         if (watches.length == 0) {
@@ -49,9 +65,15 @@ public final class LossWatcher {
     }
 
     private void start() {
-        Thread watcher = ClientThreads.daemon("raft-lock-watcher", this::run);
+        Thread watcher = ClientThreads.daemon(threadName, this::run);
         thread = watcher;
         watcher.start();
+        if (this == SHARED) {
+            startSpare();
+        }
+    }
+
+    private void startSpare() {
         ThreadPoolExecutor one =
                 new ThreadPoolExecutor(
                         1,
@@ -66,9 +88,11 @@ public final class LossWatcher {
 
     public synchronized void remove(Watch watch) {
         watches = Arrays.stream(watches).filter(each -> each != watch).toArray(Watch[]::new);
-        if (watches.length == 0 && spare != null) {
-            spare.shutdown();
-            spare = null;
+        if (watches.length == 0) {
+            if (spare != null) {
+                spare.shutdown();
+                spare = null;
+            }
             Thread ending = thread;
             thread = null;
             LockSupport.unpark(ending);

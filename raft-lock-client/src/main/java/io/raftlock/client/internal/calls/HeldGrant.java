@@ -73,7 +73,7 @@ public final class HeldGrant implements LockGrant {
 
     /** Like {@link #remaining}, but allocates nothing. */
     public long leftNanos() {
-        return hold.leftNanos();
+        return hold.peekLeftNanos();
     }
 
     @Override

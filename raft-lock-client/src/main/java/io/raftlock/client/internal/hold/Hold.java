@@ -266,7 +266,16 @@ public final class Hold {
     /** Returns how long the hold lasts if no node answers from now on; 0 if it has ended. */
     public long leftNanos() {
         long now = loop.nanoTime();
-        if (!(stateAt(now) instanceof State.Held held)) {
+        return leftNanos(stateAt(now), now);
+    }
+
+    /** Returns the same, but never ends the hold, and so allocates nothing. */
+    public long peekLeftNanos() {
+        return Math.max(0, leftNanos(current(), loop.nanoTime()));
+    }
+
+    private long leftNanos(State seen, long now) {
+        if (!(seen instanceof State.Held held)) {
             return 0;
         }
         long left = lender.leaseLeftNanos(now);

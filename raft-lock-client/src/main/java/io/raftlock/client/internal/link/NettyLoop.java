@@ -51,12 +51,12 @@ public final class NettyLoop implements Loop {
 
     @Override
     public void watch(LossWatcher.Watch watch) {
-        LossWatcher.SHARED.add(watch);
+        LossWatcher.of(watch).add(watch);
     }
 
     @Override
     public void unwatch(LossWatcher.Watch watch) {
-        LossWatcher.SHARED.remove(watch);
+        LossWatcher.of(watch).remove(watch);
     }
 
     @Override

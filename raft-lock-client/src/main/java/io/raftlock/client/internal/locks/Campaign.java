@@ -75,8 +75,12 @@ final class Campaign implements Candidate, Runnable {
     private void campaign() {
         try {
             long pauseNanos;
-            try (HeldGrant grant = acquire()) {
+            HeldGrant grant = acquire();
+            // Not try-with-resources, which fails if both throw the JVM's one OutOfMemoryError.
+            try {
                 pauseNanos = lead(grant);
+            } finally {
+                grant.close();
             }
             pause(pauseNanos);
         } catch (CancellationException | SessionExpiredException | LockLostException lost) {

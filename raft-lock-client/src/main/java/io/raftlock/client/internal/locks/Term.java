@@ -26,6 +26,8 @@ final class Term implements LossWatcher.Watch {
     /** The thread that runs user code and has yet to be interrupted. Written under the monitor. */
     private volatile @Nullable Thread worker;
 
+    private volatile boolean hasRunOut;
+
     private Term(HeldGrant grant, Platform platform) {
         this.grant = grant;
         this.loop = platform.loop();
@@ -41,7 +43,7 @@ final class Term implements LossWatcher.Watch {
     }
 
     boolean isOver() {
-        return over.isSettled() || !grant.isHeld();
+        return over.isSettled() || hasRunOut || !grant.isHeld();
     }
 
     /** Returns the token, or empty if the term is over. */
@@ -62,13 +64,20 @@ final class Term implements LossWatcher.Watch {
     /** Interrupts the work if {@link #end} has not, for lack of a loop, a thread or memory. */
     @Override
     public long check() {
-        if (grant.isHeld()) {
-            return grant.leftNanos();
+        long leftNanos = grant.leftNanos();
+        if (leftNanos > 0) {
+            return leftNanos;
         }
+        hasRunOut = true;
         if (worker != null) {
             interruptWorker();
         }
         return Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return true;
     }
 
     private synchronized void interruptWorker() {
