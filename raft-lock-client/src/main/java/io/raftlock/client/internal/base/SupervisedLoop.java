@@ -2,12 +2,8 @@ package io.raftlock.client.internal.base;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -28,8 +24,7 @@ public final class SupervisedLoop implements Loop {
     private final Runnable onThreadDeath = this::threadHasDied;
     private final Runnable restartTask = this::restartIfFailed;
     private final LossWatcher.Watch ownWatch = this::check;
-    private final Set<OpenCall> openCalls = ConcurrentHashMap.newKeySet();
-    private final AtomicLong lastCall = new AtomicLong();
+    private final AwaitedCalls awaited = new AwaitedCalls();
     private volatile Generation current = new Generation();
     private volatile Runnable restart = () -> {};
     private volatile boolean isShutDown;
@@ -88,19 +83,6 @@ public final class SupervisedLoop implements Loop {
         }
     }
 
-    /** A call that somebody waits for. Kept apart from the state that a failure may damage. */
-    private record OpenCall(long sequence, CallPromise<?> promise, Consumer<Throwable> fail) {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof OpenCall call && call.sequence == sequence;
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(sequence);
-        }
-    }
-
     public SupervisedLoop(Loop loop) {
         this.loop = loop;
     }
@@ -126,18 +108,17 @@ public final class SupervisedLoop implements Loop {
      * @throws RejectedExecutionException after {@link #shutDown}
      */
     public void submit(CallPromise<?> promise, Consumer<Throwable> fail, Runnable step) {
-        OpenCall call = new OpenCall(lastCall.incrementAndGet(), promise, fail);
-        promise.afterSettling(() -> openCalls.remove(call));
-        openCalls.add(call);
+        AwaitedCalls.Entry call = awaited.add(promise, fail);
         try {
-            execute(
+            loop.execute(
                     () -> {
+                        restartIfFailed();
                         if (!promise.isSettled()) {
-                            step.run();
+                            current.run(step);
                         }
                     });
         } catch (RejectedExecutionException closed) {
-            openCalls.remove(call);
+            call.remove();
             throw closed;
         }
     }
@@ -178,13 +159,10 @@ public final class SupervisedLoop implements Loop {
         try {
             byte[] unused = new byte[HEADROOM_BYTES];
             // Calls from now on, such as those of woken callers, belong to the next generation.
-            List<OpenCall> calls =
-                    openCalls.stream()
-                            .sorted(Comparator.comparingLong(OpenCall::sequence))
-                            .toList();
+            List<AwaitedCalls.Entry> calls = awaited.all();
             current = new Generation();
             restart.run();
-            calls.forEach(call -> end(call, cause));
+            calls.forEach(call -> call.fail(cause));
             if (!(isShutDown && cause instanceof RejectedExecutionException)) {
                 LOG.warn(
                         "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
@@ -192,15 +170,6 @@ public final class SupervisedLoop implements Loop {
             }
         } catch (Throwable again) {
             current.end(cause);
-        }
-    }
-
-    private void end(OpenCall call, Throwable cause) {
-        call.fail.accept(cause);
-        if (openCalls.contains(call)) {
-            // It was settled before, and the failure kept its caller from hearing of that.
-            call.promise.wakeAgain();
-            openCalls.remove(call);
         }
     }
 

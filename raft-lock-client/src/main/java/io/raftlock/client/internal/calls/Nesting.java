@@ -18,25 +18,28 @@ import java.util.function.BooleanSupplier;
  * passing them on to others cannot bypass a set for ever.
  */
 final class Nesting {
-    /** The outermost first. Weak, because a thread may outlive the client and the application. */
-    private final ThreadLocal<List<WeakReference<Hold>>> stacks =
-            ThreadLocal.withInitial(ArrayList::new);
+    /**
+     * The outermost first. A hold that stays after a call is in a {@link WeakReference}, because a
+     * thread may outlive the client and the application.
+     */
+    private final ThreadLocal<List<Object>> stacks = ThreadLocal.withInitial(ArrayList::new);
 
     /** Tells the call which hold it is nested in, unless the cluster can see that by its owner. */
     void begin(AcquireCall call) {
-        List<WeakReference<Hold>> stack = stacks.get();
+        List<Object> stack = stacks.get();
         Hold innermost = null;
         boolean hasOtherOwner = false;
         for (int depth = 0; depth < stack.size(); depth++) {
-            Hold hold = stack.get(depth).get();
-            if (hold == null || hold.hasEnded()) {
-                stack.subList(depth, stack.size()).clear();
-                break;
+            Object entry = stack.get(depth);
+            Object held = entry instanceof WeakReference<?> weak ? weak.get() : entry;
+            if (!(held instanceof Hold hold) || hold.hasEnded()) {
+                truncate(stack, depth);
+            } else {
+                innermost = hold;
+                hasOtherOwner |=
+                        hold.owner() != call.owner()
+                                && (call.isTry() || !call.spec().inUse().contains(hold.number()));
             }
-            innermost = hold;
-            hasOtherOwner |=
-                    hold.owner() != call.owner()
-                            && (call.isTry() || !call.spec().inUse().contains(hold.number()));
         }
         if (innermost != null && hasOtherOwner && hasRoom(stack)) {
             call.nestIn(innermost);
@@ -45,24 +48,31 @@ final class Nesting {
 
     /** Runs the dependents of a grant's future, whose acquires are nested in that grant. */
     boolean within(Hold hold, BooleanSupplier dependents) {
-        List<WeakReference<Hold>> stack = stacks.get();
-        int depth = stack.size();
-        acquired(hold);
+        List<Object> stack = stacks.get();
+
+        stack.add(hold);
         try {
             return dependents.getAsBoolean();
         } finally {
-            stack.subList(Math.min(depth, stack.size()), stack.size()).clear();
+            truncate(stack, stack.indexOf(hold));
         }
     }
 
     void acquired(Hold hold) {
-        List<WeakReference<Hold>> stack = stacks.get();
+        List<Object> stack = stacks.get();
         if (hasRoom(stack)) {
             stack.add(new WeakReference<>(hold));
         }
     }
 
-    private static boolean hasRoom(List<WeakReference<Hold>> stack) {
+    /** Removes the entries from that depth on; none if it is negative. */
+    private static void truncate(List<Object> stack, int depth) {
+        while (depth >= 0 && stack.size() > depth) {
+            stack.remove(stack.size() - 1);
+        }
+    }
+
+    private static boolean hasRoom(List<Object> stack) {
         return stack.size() < ProtocolLimits.MAX_LOCKS_IN_SET;
     }
 }

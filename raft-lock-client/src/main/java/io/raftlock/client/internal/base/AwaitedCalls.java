@@ -1,0 +1,85 @@
+package io.raftlock.client.internal.base;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The calls that somebody waits for, kept apart from the state that a failure may damage. Every
+ * call passes through here, so this is a linked list that needs no hashing. For use by any thread:
+ * the links are guarded by this.
+ */
+final class AwaitedCalls {
+    private @Nullable Entry newest;
+
+    /** One call. */
+    final class Entry {
+        private final CallPromise<?> promise;
+        private final Consumer<Throwable> fail;
+        private @Nullable Entry older;
+        private @Nullable Entry newer;
+
+        private Entry(CallPromise<?> promise, Consumer<Throwable> fail) {
+            this.promise = promise;
+            this.fail = fail;
+        }
+
+        void remove() {
+            unlink(this);
+        }
+
+        void fail(Throwable cause) {
+            fail.accept(cause);
+            if (contains(this)) {
+                // It was settled before, and the failure kept its caller from hearing of that.
+                promise.wakeAgain();
+                remove();
+            }
+        }
+    }
+
+    /** Adds a call until its caller has been woken or has given up. */
+    Entry add(CallPromise<?> promise, Consumer<Throwable> fail) {
+        Entry entry = new Entry(promise, fail);
+        promise.afterSettling(entry::remove);
+        synchronized (this) {
+            entry.older = newest;
+            if (newest != null) {
+                newest.newer = entry;
+            }
+            newest = entry;
+        }
+        return entry;
+    }
+
+    private synchronized boolean contains(Entry entry) {
+        return entry == newest || entry.newer != null;
+    }
+
+    private synchronized void unlink(Entry entry) {
+        if (entry == newest) {
+            newest = entry.older;
+        }
+        if (entry.older != null) {
+            entry.older.newer = entry.newer;
+        }
+        if (entry.newer != null) {
+            entry.newer.older = entry.older;
+        }
+        entry.older = null;
+        entry.newer = null;
+    }
+
+    /** Returns a copy, the oldest first. */
+    synchronized List<Entry> all() {
+        List<Entry> all = new ArrayList<>();
+        for (Entry entry = newest; entry != null; entry = entry.older) {
+            all.add(entry);
+        }
+        Collections.reverse(all);
+        return all;
+    }
+}
