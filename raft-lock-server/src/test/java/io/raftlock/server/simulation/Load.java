@@ -58,7 +58,7 @@ enum Load {
     },
 
     /** The same with a crowd of asynchronous chains. */
-    NESTED_CHAINS(3_000) {
+    NESTED_CHAINS(6_100) {
         @Override
         void start(LoadRun run) {
             List<String> names = new ArrayList<>(names(run).subList(0, 5));
@@ -73,7 +73,7 @@ enum Load {
                                 .toList();
                 workers.repeat(() -> run.await(chain(locks, worked)));
             }
-            takeAsSet(run, names, 2_800);
+            takeAsSet(run, names, 6_000);
         }
     },
 
