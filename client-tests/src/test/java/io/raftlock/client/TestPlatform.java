@@ -3,7 +3,7 @@ package io.raftlock.client;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.link.Transport;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 
 import java.security.SecureRandom;
 import java.util.Random;

@@ -9,7 +9,7 @@ import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.raftlock.connection.Connection;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.log.Leadership;

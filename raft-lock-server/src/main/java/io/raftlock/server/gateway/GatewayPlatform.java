@@ -1,6 +1,6 @@
 package io.raftlock.server.gateway;
 
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.raftlock.server.lock;
 
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 
 import org.jspecify.annotations.Nullable;
 

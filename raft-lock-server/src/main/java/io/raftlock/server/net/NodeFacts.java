@@ -1,7 +1,7 @@
 package io.raftlock.server.net;
 
-import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.KeyLimits;

@@ -1,7 +1,7 @@
 package io.raftlock.server.redis;
 
-import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.ProtocolLimits;

@@ -1,6 +1,6 @@
 package io.raftlock.server.session;
 
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.log.LeaderLog;

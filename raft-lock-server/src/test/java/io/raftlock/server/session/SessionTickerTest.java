@@ -2,8 +2,8 @@ package io.raftlock.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;

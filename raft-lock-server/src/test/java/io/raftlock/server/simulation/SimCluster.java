@@ -2,7 +2,7 @@ package io.raftlock.server.simulation;
 
 import static io.raftlock.server.simulation.Violation.require;
 
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;

@@ -3,7 +3,7 @@ package io.raftlock.server.simulation;
 import io.raftlock.client.internal.link.Transport;
 import io.raftlock.connection.Connection;
 import io.raftlock.connection.FrameChannel;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.api.VirtualApi;

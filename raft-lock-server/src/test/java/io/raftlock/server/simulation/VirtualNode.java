@@ -1,7 +1,7 @@
 package io.raftlock.server.simulation;
 
-import io.raftlock.connection.InternalLimits;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;

@@ -1,7 +1,7 @@
 package io.raftlock.server.simulation;
 
 import io.raftlock.client.DetachedHold;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.LockName;
 
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.raftlock.client.internal.link.IoThreads;
 import io.raftlock.client.internal.link.NettyLoop;
 import io.raftlock.client.internal.link.NettyTransport;
 import io.raftlock.client.internal.link.Transport;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.tls.Reloaded;
 import io.raftlock.tls.TlsClient;
 

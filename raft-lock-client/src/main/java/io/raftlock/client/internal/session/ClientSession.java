@@ -15,7 +15,7 @@ import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.NumberedRequest;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RequestSender;
-import io.raftlock.connection.InternalLimits;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;

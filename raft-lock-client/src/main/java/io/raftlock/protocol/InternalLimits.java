@@ -1,12 +1,11 @@
-package io.raftlock.connection;
-
-import io.raftlock.protocol.ProtocolLimits;
+package io.raftlock.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Page sizes and caps that must affect no result. The simulation draws tiny ones. Not public API.
+ * Page sizes and caps that must affect no result. The simulation draws tiny ones. Internal, not
+ * public API.
  *
  * @param waitsPerKeepAlive requests that one keep-alive asks about
  * @param recallsPerKeepAlive recalls that its response repeats
