@@ -161,7 +161,7 @@ final class Beliefs {
             if (isFromCache) {
                 world.count(Feature.CACHED_TAKE);
                 usesOf(numbered(grant.claim()))
-                        .taken(call, this, lastFrameSteps.get(call.program.process));
+                        .taken(call, this, lastFrameSteps.getOrDefault(call.program.process, 0L));
             }
             return grant.claim();
         }
