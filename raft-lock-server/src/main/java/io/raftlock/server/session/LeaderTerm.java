@@ -9,8 +9,6 @@ import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.KeepAliveInbox.KeepAlive;
 import io.raftlock.server.session.SessionTimers.Timer;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -82,9 +80,6 @@ final class LeaderTerm {
     private boolean stampInFlight;
     private boolean formatInFlight;
     private boolean over;
-
-    /** The leader time of a review that had no room for all sessions, or null. */
-    private @Nullable Long unfinishedReviewNanos;
 
     LeaderTerm(
             long term,
@@ -179,18 +174,8 @@ final class LeaderTerm {
                                 () -> {
                                     if (!over) {
                                         callback.accept(verdict);
-                                        continueReview(verdict);
                                     }
                                 }));
-    }
-
-    /** Sessions that found no room should not wait for the next tick. */
-    private void continueReview(Verdict last) {
-        if (unfinishedReviewNanos != null
-                && expiringSessions.isEmpty()
-                && last.kind() == Verdict.Kind.DONE) {
-            reviewSessions(unfinishedReviewNanos);
-        }
     }
 
     // -- keep-alives
@@ -268,7 +253,6 @@ final class LeaderTerm {
             review(due, leaderNanos, hasCheckpoints);
             due = timers.due(leaderNanos);
         }
-        unfinishedReviewNanos = due == null ? null : leaderNanos;
     }
 
     private void review(Timer due, long leaderNanos, boolean hasCheckpoints) {
