@@ -66,6 +66,23 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis</artifactId>
+      <version>3.6.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis-spring</artifactId>
+      <version>4.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
@@ -128,6 +145,7 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <d>org.aspectj:aspectjweaver</d>
+            <d>org.mariadb.jdbc:mariadb-java-client</d>
             <d>org.postgresql:postgresql</d>
             <d>org.springframework.boot:spring-boot-hibernate</d>
             <d>org.springframework.boot:spring-boot-starter-*</d>

@@ -63,6 +63,18 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis</artifactId>
+      <version>3.5.19</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis-spring</artifactId>
+      <version>3.0.5</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
       <scope>provided</scope>
@@ -119,6 +131,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -183,6 +200,7 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
             <d>org.aspectj:aspectjweaver</d>
+            <d>org.mariadb.jdbc:mariadb-java-client</d>
             <d>org.postgresql:postgresql</d>
             <d>org.springframework.boot:spring-boot-starter-*</d>
           </ignoredUnusedDeclaredDependencies>

@@ -2,8 +2,10 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.RaftLockClient;
 
+import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -60,6 +62,20 @@ class LockedConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static CommitCheck.Installer raftLockCommitCheck() {
             return new CommitCheck.Installer();
+        }
+    }
+
+    /** What needs MyBatis. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = MyBatisSessions.HOLDER)
+    static class MyBatis {
+        /** Its order does not matter, because a thread reads nothing while it waits for a lock. */
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static DefaultPointcutAdvisor raftLockMyBatisAdvisor(
+                @Qualifier("raftLockLockedAdvisor") DefaultPointcutAdvisor locked) {
+            MethodBeforeAdvice clear = (method, arguments, target) -> MyBatisSessions.clearCaches();
+            return new DefaultPointcutAdvisor(locked.getPointcut(), clear);
         }
     }
 

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
 
+import java.util.Objects;
+
 /**
  * Calls guards with the name and token of the {@link Locked} method that is running on this thread,
  * on the connection of the current transaction. If locked methods are nested, the innermost one is
@@ -53,14 +55,14 @@ public final class LockedGuards {
         HeldLock lock = exclusiveLock();
         FencingToken token = lock.token();
         for (String name : lock.names()) {
-            jdbc.execute(
-                    (ConnectionCallback<FencingToken>)
-                            connection -> guard.check(connection, name, token));
+            execute(jdbc, connection -> guard.check(connection, name, token));
         }
     }
 
-    private static boolean execute(JdbcOperations jdbc, ConnectionCallback<Boolean> action) {
-        return Boolean.TRUE.equals(jdbc.execute(action));
+    private static <T> T execute(JdbcOperations jdbc, ConnectionCallback<T> action) {
+        MyBatisSessions.flushBatches();
+        MyBatisSessions.clearCaches();
+        return Objects.requireNonNull(jdbc.execute(action));
     }
 
     private static HeldLock exclusiveLock() {
