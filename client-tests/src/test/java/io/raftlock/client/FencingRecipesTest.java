@@ -97,9 +97,9 @@ class FencingRecipesTest extends ThreadedClient {
             lock.lock();
             try {
                 FencingToken token = lock.fencingToken();
-                accounts.raiseFence(connection, token, "A-7");
+                accounts.raiseFenceOrThrow(connection, token, "A-7");
                 long balance = readBalance(connection, "A-7");
-                accounts.update(connection, token, "A-7", "balance = ?", balance + amount);
+                accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
             } finally {
                 lock.unlock();
             }
@@ -109,9 +109,9 @@ class FencingRecipesTest extends ThreadedClient {
             try (LockGrant grant = lock.acquire()) {
                 FencingToken token = grant.token();
                 ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
-                accounts.raiseFence(connection, token, "A-7");
+                accounts.raiseFenceOrThrow(connection, token, "A-7");
                 long balance = readBalance(connection, "A-7");
-                accounts.update(connection, token, "A-7", "balance = ?", balance + amount);
+                accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
             }
         }
 

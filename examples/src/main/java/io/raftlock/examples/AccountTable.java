@@ -61,9 +61,7 @@ final class AccountTable implements AutoCloseable {
      * @throws StaleTokenException if a later holder has read or written
      */
     long read(String id, FencingToken token) throws SQLException {
-        if (!GUARD.raiseFence(connection, token, id)) {
-            throw new DemoFailure("no account " + id);
-        }
+        GUARD.raiseFenceOrThrow(connection, token, id);
         return balance(id);
     }
 
@@ -73,9 +71,7 @@ final class AccountTable implements AutoCloseable {
      * @throws StaleTokenException if a later holder has read or written
      */
     void write(String id, long balance, FencingToken token) throws SQLException {
-        if (!GUARD.update(connection, token, id, "balance = ?", balance)) {
-            throw new DemoFailure("no account " + id);
-        }
+        GUARD.updateOrThrow(connection, token, id, "balance = ?", balance);
     }
 
     /** Writes whatever has happened to the lock. */

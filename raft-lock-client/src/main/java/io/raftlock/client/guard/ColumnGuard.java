@@ -8,7 +8,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.util.Objects;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -17,13 +17,21 @@ import java.util.OptionalLong;
  *
  * <pre>{@code
  * ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
- * accounts.raiseFence(connection, token, "A-7");
+ * accounts.raiseFenceOrThrow(connection, token, "A-7");
  * long balance = readBalance(connection, "A-7");
- * accounts.update(connection, token, "A-7", "balance = ?", balance + amount);
+ * accounts.updateOrThrow(connection, token, "A-7", "balance = ?", balance + amount);
  * }</pre>
  *
- * <p>Call {@link #raiseFence} before the first read of the row. With {@link #update} alone, an
- * earlier holder can still write between this holder's read and its write, and that update is lost.
+ * <p>Raise the fence before the first read of the row. With a guarded update alone, an earlier
+ * holder can still write between this holder's read and its write, and that update is lost. Use
+ * {@link #raiseFence} and {@link #update} only where the row may be missing, and check their
+ * result.
+ *
+ * <p>A key is a value that the JDBC driver can bind, or a {@link List} of such values if there are
+ * several key columns. A {@link java.util.UUID} is bound as its column stores it: as a native UUID,
+ * as text, or as 16 bytes with the most significant first. In MySQL and MariaDB, a number is
+ * compared with a text column as text, and text for a numeric column must be a number. A key that
+ * does not fit the columns causes an {@link IllegalArgumentException}.
  *
  * <p>The column is a {@code BIGINT}; NULL means that no token has been seen. All writers of a row
  * must use the same exclusive lock. Where a lock protects more than one row, or rows that are
@@ -45,11 +53,38 @@ public final class ColumnGuard {
      * @throws IllegalArgumentException if a name is not valid
      */
     public ColumnGuard(String table, String keyColumn, String tokenColumn) {
+        this(table, List.of(keyColumn), tokenColumn);
+    }
+
+    /**
+     * Creates a guard for a table with a composite key. Pass each key as a {@link List} with one
+     * value for each column, in the same order.
+     *
+     * @param table letters, digits and underscores, with or without a schema
+     * @param keyColumns all columns of the primary key, or of another unique key
+     * @param tokenColumn the column that stores the token
+     * @throws IllegalArgumentException if a name is not valid, or there is no key column
+     */
+    public ColumnGuard(String table, List<String> keyColumns, String tokenColumn) {
         tokens =
                 new TokenColumn(
                         SqlName.table(table),
-                        SqlName.column(keyColumn),
+                        KeyColumns.of(keyColumns),
                         SqlName.column(tokenColumn));
+    }
+
+    /**
+     * As {@link #raiseFence}, for a row that must exist.
+     *
+     * @throws NoSuchRowException if no row has the key
+     * @throws StaleTokenException if a later holder has raised the fence or changed the row
+     */
+    public void raiseFenceOrThrow(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        RowKey row = resolve(connection, key);
+        if (!raiseFenceOf(connection, token, row)) {
+            throw new NoSuchRowException(tokens.table(), row);
+        }
     }
 
     /**
@@ -70,7 +105,15 @@ public final class ColumnGuard {
      */
     public boolean raiseFence(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        Objects.requireNonNull(key, "key");
+        return raiseFenceOf(connection, token, resolve(connection, key));
+    }
+
+    private RowKey resolve(Connection connection, Object key) throws SQLException {
+        return tokens.keyColumns().resolve(connection, tokens.table(), key);
+    }
+
+    private boolean raiseFenceOf(Connection connection, FencingToken token, RowKey key)
+            throws SQLException {
         if (raise(connection, token, key)) {
             return true;
         }
@@ -93,18 +136,18 @@ public final class ColumnGuard {
      * Returns whether the fence was lower. Only a row that changes is matched, so the count is the
      * same whether the driver reports matched or changed rows.
      */
-    private boolean raise(Connection connection, FencingToken token, Object key)
+    private boolean raise(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
         String statement =
-                "UPDATE %1$s SET %2$s = ? WHERE %3$s = ? AND (%2$s IS NULL OR %2$s < ?)"
+                "UPDATE %1$s SET %2$s = ? WHERE %3$s AND (%2$s IS NULL OR %2$s < ?)"
                         .formatted(
                                 tokens.table().quoted(connection),
                                 tokens.column().quoted(connection),
-                                tokens.keyColumn().quoted(connection));
+                                tokens.keyColumns().condition(connection));
         try (PreparedStatement raise = connection.prepareStatement(statement)) {
             raise.setLong(1, token.value());
-            raise.setObject(2, key);
-            raise.setLong(3, token.value());
+            int next = key.bind(raise, 2);
+            raise.setLong(next, token.value());
             return raise.executeUpdate() > 0;
         }
     }
@@ -114,7 +157,7 @@ public final class ColumnGuard {
      * changed the row itself. If another connection raised the fence to the same token, the
      * snapshot may be from before that, and miss the last write of an earlier holder.
      */
-    private void requireFenceInSnapshot(Connection connection, FencingToken token, Object key)
+    private void requireFenceInSnapshot(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
         if (!connection.getAutoCommit() && !isAt(tokens.readSnapshot(connection, key), token)) {
             throw new SQLTransactionRollbackException(
@@ -126,6 +169,25 @@ public final class ColumnGuard {
 
     private static boolean isAt(OptionalLong fence, FencingToken token) {
         return fence.equals(OptionalLong.of(token.value()));
+    }
+
+    /**
+     * As {@link #update}, for a row that must exist.
+     *
+     * @throws NoSuchRowException if no row has the key
+     * @throws StaleTokenException if a later holder has raised the fence or changed the row
+     */
+    public void updateOrThrow(
+            Connection connection,
+            FencingToken token,
+            Object key,
+            String assignments,
+            @Nullable Object... values)
+            throws SQLException {
+        RowKey row = resolve(connection, key);
+        if (!updateRow(connection, token, row, assignments, values)) {
+            throw new NoSuchRowException(tokens.table(), row);
+        }
     }
 
     /**
@@ -149,7 +211,16 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        Objects.requireNonNull(key, "key");
+        return updateRow(connection, token, resolve(connection, key), assignments, values);
+    }
+
+    private boolean updateRow(
+            Connection connection,
+            FencingToken token,
+            RowKey key,
+            String assignments,
+            @Nullable Object[] values)
+            throws SQLException {
         if (write(connection, token, key, assignments, values) > 0) {
             return true;
         }
@@ -163,7 +234,7 @@ public final class ColumnGuard {
     }
 
     /** Returns the highest token that the row has seen, if there is such a row. */
-    private OptionalLong read(Connection connection, FencingToken token, Object key)
+    private OptionalLong read(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
         OptionalLong highest = tokens.read(connection, key);
         if (highest.isPresent() && highest.getAsLong() > token.value()) {
@@ -175,25 +246,25 @@ public final class ColumnGuard {
     private int write(
             Connection connection,
             FencingToken token,
-            Object key,
+            RowKey key,
             String assignments,
             @Nullable Object[] values)
             throws SQLException {
         // On lines of its own, the condition cannot become part of a comment in the assignments.
         String statement =
-                "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s = ? AND (%2$s IS NULL OR %2$s <= ?)"
+                "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
                         .formatted(
                                 tokens.table().quoted(connection),
                                 tokens.column().quoted(connection),
                                 assignments,
-                                tokens.keyColumn().quoted(connection));
+                                tokens.keyColumns().condition(connection));
         try (PreparedStatement update = connection.prepareStatement(statement)) {
             int at = 1;
             update.setLong(at++, token.value());
             for (Object value : values) {
                 update.setObject(at++, value);
             }
-            update.setObject(at++, key);
+            at = key.bind(update, at);
             update.setLong(at, token.value());
             return update.executeUpdate();
         }

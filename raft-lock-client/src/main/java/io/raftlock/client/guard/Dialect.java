@@ -59,16 +59,23 @@ enum Dialect {
     }
 
     static Dialect of(Connection connection) throws SQLException {
+        if (isMySql(connection)) {
+            return MYSQL;
+        }
         String product = connection.getMetaData().getDatabaseProductName();
         return switch (product) {
             case "PostgreSQL" -> POSTGRESQL;
-            case "MySQL", "MariaDB" -> MYSQL;
             case "H2" -> H2;
             default ->
                     throw new SQLFeatureNotSupportedException(
                             "a TableGuard supports PostgreSQL, MySQL, MariaDB and H2, but not %s; try a ColumnGuard"
                                     .formatted(product));
         };
+    }
+
+    static boolean isMySql(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return "MySQL".equals(product) || "MariaDB".equals(product);
     }
 
     /** Returns the statement that creates the table. */

@@ -61,7 +61,9 @@ public final class TableGuard {
     public TableGuard(String table) {
         tokens =
                 new TokenColumn(
-                        SqlName.table(table), SqlName.column("lock_name"), SqlName.column("token"));
+                        SqlName.table(table),
+                        KeyColumns.of(List.of("lock_name")),
+                        SqlName.column("token"));
     }
 
     /**
@@ -119,7 +121,7 @@ public final class TableGuard {
         Dialect dialect = Dialect.of(connection);
         Object key = dialect.key(name);
         if (!raise(connection, dialect, key, token)) {
-            long highest = tokens.read(connection, key).orElseThrow();
+            long highest = tokens.read(connection, RowKey.of(List.of(key))).orElseThrow();
             if (highest > token.value()) {
                 throw new StaleTokenException(name, token, highest);
             }

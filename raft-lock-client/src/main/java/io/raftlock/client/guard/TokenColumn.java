@@ -7,32 +7,32 @@ import java.sql.SQLException;
 import java.util.OptionalLong;
 
 /** The column of a table that has the highest token that each row has seen. */
-record TokenColumn(SqlName table, SqlName keyColumn, SqlName column) {
+record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
 
     /**
      * Returns the highest token that a row has seen, 0 for NULL; empty if there is no such row.
      * Locks the row, because a plain read in REPEATABLE READ may return an old value.
      */
-    OptionalLong read(Connection connection, Object key) throws SQLException {
+    OptionalLong read(Connection connection, RowKey key) throws SQLException {
         return select(connection, key, " FOR UPDATE");
     }
 
     /** As {@link #read}, but returns what a plain read sees, and locks nothing. */
-    OptionalLong readSnapshot(Connection connection, Object key) throws SQLException {
+    OptionalLong readSnapshot(Connection connection, RowKey key) throws SQLException {
         return select(connection, key, "");
     }
 
-    private OptionalLong select(Connection connection, Object key, String locking)
+    private OptionalLong select(Connection connection, RowKey key, String locking)
             throws SQLException {
         String query =
-                "SELECT %s FROM %s WHERE %s = ?%s"
+                "SELECT %s FROM %s WHERE %s%s"
                         .formatted(
                                 column.quoted(connection),
                                 table.quoted(connection),
-                                keyColumn.quoted(connection),
+                                keyColumns.condition(connection),
                                 locking);
         try (PreparedStatement select = connection.prepareStatement(query)) {
-            select.setObject(1, key);
+            key.bind(select, 1);
             try (ResultSet rows = select.executeQuery()) {
                 return rows.next() ? OptionalLong.of(rows.getLong(1)) : OptionalLong.empty();
             }

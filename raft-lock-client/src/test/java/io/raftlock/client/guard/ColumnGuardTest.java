@@ -17,6 +17,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 
 /** Rows that remember the highest token that they have seen. */
 class ColumnGuardTest {
@@ -117,6 +118,37 @@ class ColumnGuardTest {
     void aRowThatIsNotThereIsReported() throws SQLException {
         assertThat(update(10, 3, "balance = ?", 5)).isFalse();
         assertThat(raiseFence(10, 3)).isFalse();
+    }
+
+    @Test
+    void aRowThatMustExistIsNeverMissedSilently() {
+        FencingToken token = new FencingToken(10);
+        assertThatThrownBy(() -> accounts.raiseFenceOrThrow(connection, token, 3))
+                .isInstanceOf(NoSuchRowException.class)
+                .hasMessage(
+                        "the table account has no row with the key 3: insert the row first, or pass"
+                                + " the key as the table stores it");
+        assertThatThrownBy(() -> accounts.updateOrThrow(connection, token, 3, "balance = 5"))
+                .isInstanceOf(NoSuchRowException.class);
+    }
+
+    @Test
+    void aCompositeKeyNeedsOneValueForEachColumn() throws SQLException {
+        ColumnGuard owned = new ColumnGuard("account", List.of("owner", "id"), "fence");
+        FencingToken token = new FencingToken(10);
+
+        owned.updateOrThrow(connection, token, List.of("Ada", 1), "balance = ?", 5);
+
+        assertThat(row(1)).isEqualTo("5 Ada 10");
+        assertThatThrownBy(() -> owned.raiseFenceOrThrow(connection, token, List.of("Ada", 2)))
+                .hasMessageContaining("no row with the key (Ada, 2)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> owned.raiseFence(connection, token, 1))
+                .withMessage(
+                        "the key of account has the columns [owner, id], so pass a List with one"
+                                + " value for each instead of 1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new ColumnGuard("account", List.of(), "fence"));
     }
 
     @Test

@@ -1,0 +1,42 @@
+package io.raftlock.client.guard;
+
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The key of a row, with one value for each key column.
+ *
+ * @param given the values that the caller passed, for messages
+ * @param stored the same values in the types of their columns
+ */
+record RowKey(List<?> given, List<?> stored) {
+
+    /** Returns a key whose values need no conversion. */
+    static RowKey of(List<?> values) {
+        return new RowKey(values, values);
+    }
+
+    /** Sets consecutive parameters, and returns the index of the next one. */
+    int bind(PreparedStatement statement, int firstIndex) throws SQLException {
+        int index = firstIndex;
+        for (Object value : stored) {
+            statement.setObject(index++, value);
+        }
+        return index;
+    }
+
+    static String describe(Object value) {
+        return value instanceof byte[] bytes
+                ? "0x" + HexFormat.of().formatHex(bytes)
+                : value.toString();
+    }
+
+    @Override
+    public String toString() {
+        String values = given.stream().map(RowKey::describe).collect(Collectors.joining(", "));
+        return given.size() == 1 ? values : "(" + values + ")";
+    }
+}
