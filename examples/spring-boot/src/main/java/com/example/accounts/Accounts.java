@@ -41,7 +41,7 @@ public class Accounts {
                 id,
                 id);
         // Before the read. This refuses a stale token, and locks the row until the commit.
-        LockedGuards.raiseFence(jdbc, GUARD, id);
+        LockedGuards.raiseFenceOrThrow(jdbc, GUARD, id);
         long balance = balance(id) + amount;
         jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
         return balance;

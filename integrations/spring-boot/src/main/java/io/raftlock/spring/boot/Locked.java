@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
  * @Locked(name = "orders/#{#id}", maxWait = "2s")
  * @Transactional
  * public void pay(long id, BigDecimal amount) {
- *     LockedGuards.raiseFence(jdbc, orders, id);
+ *     LockedGuards.raiseFenceOrThrow(jdbc, orders, id);
  *     // ... read and write the order ...
  * }
  * }</pre>

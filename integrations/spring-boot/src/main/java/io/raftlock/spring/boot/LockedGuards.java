@@ -2,13 +2,16 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.guard.ColumnGuard;
+import io.raftlock.client.guard.NoSuchRowException;
 import io.raftlock.client.guard.TableGuard;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
 
-import java.util.Objects;
+import java.sql.SQLException;
 
 /**
  * Calls guards with the name and token of the {@link Locked} method that is running on this thread,
@@ -18,22 +21,69 @@ import java.util.Objects;
  * <p>All methods throw {@link io.raftlock.client.guard.StaleTokenException} if a later holder has
  * passed the guard, {@link io.raftlock.client.LockLostException} if the lock is known to be lost,
  * and {@link IllegalStateException} outside of a locked method, or under a read lock or a permit.
+ * They throw {@link CannotAcquireLockException} if the database reports a conflict with another
+ * transaction, or a lock timeout: retry the transaction.
+ *
+ * <p>If the transaction uses MyBatis, all methods first send its queued batches and clear its local
+ * caches, so that the next query of a mapper goes to the database.
  */
 public final class LockedGuards {
+    private static final String POSTGRESQL_LOCK_TIMEOUT = "55P03";
+    private static final String GENERAL_ERROR = "HY000";
+    private static final int MYSQL_LOCK_TIMEOUT = 1205;
+    private static final int MYSQL_RECORD_HAS_CHANGED = 1020;
+
     private LockedGuards() {}
 
     /**
-     * Calls {@link ColumnGuard#raiseFence}. Call this before the first read of the row.
+     * Calls {@link ColumnGuard#raiseFenceOrThrow}. Call this before the first read of the row.
      *
-     * @return false if there is no such row
+     * @throws NoSuchRowException if no row has the key
      */
-    public static boolean raiseFence(JdbcOperations jdbc, ColumnGuard guard, Object key) {
+    public static void raiseFenceOrThrow(JdbcOperations jdbc, ColumnGuard guard, Object key) {
         FencingToken token = exclusiveLock().token();
-        return execute(jdbc, connection -> guard.raiseFence(connection, token, key));
+        execute(
+                jdbc,
+                connection -> {
+                    guard.raiseFenceOrThrow(connection, token, key);
+                    return true;
+                });
     }
 
     /**
-     * Calls {@link ColumnGuard#update}.
+     * Calls {@link ColumnGuard#raiseFence}, for a row that may be missing. Call this before the
+     * first read of the row.
+     *
+     * @return false if there is no such row, in which case nothing is protected
+     */
+    public static boolean raiseFence(JdbcOperations jdbc, ColumnGuard guard, Object key) {
+        FencingToken token = exclusiveLock().token();
+        return Boolean.TRUE.equals(
+                execute(jdbc, connection -> guard.raiseFence(connection, token, key)));
+    }
+
+    /**
+     * Calls {@link ColumnGuard#updateOrThrow}.
+     *
+     * @throws NoSuchRowException if no row has the key
+     */
+    public static void updateOrThrow(
+            JdbcOperations jdbc,
+            ColumnGuard guard,
+            Object key,
+            String assignments,
+            @Nullable Object... values) {
+        FencingToken token = exclusiveLock().token();
+        execute(
+                jdbc,
+                connection -> {
+                    guard.updateOrThrow(connection, token, key, assignments, values);
+                    return true;
+                });
+    }
+
+    /**
+     * Calls {@link ColumnGuard#update}, for a row that may be missing.
      *
      * @return false if there is no such row
      */
@@ -44,8 +94,10 @@ public final class LockedGuards {
             String assignments,
             @Nullable Object... values) {
         FencingToken token = exclusiveLock().token();
-        return execute(
-                jdbc, connection -> guard.update(connection, token, key, assignments, values));
+        return Boolean.TRUE.equals(
+                execute(
+                        jdbc,
+                        connection -> guard.update(connection, token, key, assignments, values)));
     }
 
     /**
@@ -59,10 +111,26 @@ public final class LockedGuards {
         }
     }
 
-    private static <T> T execute(JdbcOperations jdbc, ConnectionCallback<T> action) {
+    private static <T> @Nullable T execute(JdbcOperations jdbc, ConnectionCallback<T> action) {
         MyBatisSessions.flushBatches();
         MyBatisSessions.clearCaches();
-        return Objects.requireNonNull(jdbc.execute(action));
+        try {
+            return jdbc.execute(action);
+        } catch (UncategorizedSQLException failure) {
+            SQLException cause = failure.getSQLException();
+            if (cause != null && isLockConflict(cause)) {
+                throw new CannotAcquireLockException(cause.getMessage(), cause);
+            }
+            throw failure;
+        }
+    }
+
+    /** Recognizes the conflicts that Spring's default translation leaves uncategorized. */
+    private static boolean isLockConflict(SQLException failure) {
+        return POSTGRESQL_LOCK_TIMEOUT.equals(failure.getSQLState())
+                || (GENERAL_ERROR.equals(failure.getSQLState())
+                        && (failure.getErrorCode() == MYSQL_LOCK_TIMEOUT
+                                || failure.getErrorCode() == MYSQL_RECORD_HAS_CHANGED));
     }
 
     private static HeldLock exclusiveLock() {

@@ -80,14 +80,34 @@ class MyBatisTest {
         }
     }
 
+    /** The recipe of docs/spring-transactions.md. */
+    static class Bank {
+        private final ColumnGuard accounts = new ColumnGuard("account", "id", "fence");
+        private final JdbcTemplate jdbc = new JdbcTemplate(DATABASE);
+
+        @Autowired private AccountMapper mapper;
+
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public void deposit(long id, long amount) {
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
+            mapper.setBalance(id, mapper.balance(id) + amount);
+        }
+    }
+
     @Configuration
     @EnableTransactionManagement
     @ImportAutoConfiguration(RaftLockAutoConfiguration.class)
-    @Import(Work.class)
+    @Import({Work.class, Bank.class})
     static class Application {
         @Bean
         JdbcTransactionManager transactionManager() {
             return new JdbcTransactionManager(DATABASE);
+        }
+
+        @Bean
+        AccountMapper mapper() throws Exception {
+            return newMapper(ExecutorType.SIMPLE);
         }
     }
 
@@ -101,6 +121,19 @@ class MyBatisTest {
                     new TableGuard().createTable(connection);
                     return true;
                 });
+    }
+
+    @Test
+    void theRecipeLosesNoUpdateIfTheCallerHasReadTheRow(
+            @Autowired Bank bank, @Autowired AccountMapper mapper) {
+        work.inTransaction(
+                () -> {
+                    assertThat(mapper.balance(1)).isEqualTo(100);
+                    CompletableFuture.runAsync(() -> bank.deposit(1, 7)).join();
+                    bank.deposit(1, 50);
+                });
+
+        assertThat(mapper.balance(1)).isEqualTo(157);
     }
 
     @ParameterizedTest

@@ -36,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.retry.annotation.EnableRetry;
@@ -92,9 +93,8 @@ import javax.sql.DataSource;
 class TransactionRecipesTest {
     private static final Duration BOUND = Duration.ofMinutes(2);
     private static final Path PAGE = Path.of("../../docs/spring-transactions.md");
-    private static final Path THIS_FILE =
-            Path.of(
-                    "../spring-boot/src/test/java/io/raftlock/spring/boot/TransactionRecipesTest.java");
+    private static final Path TESTS =
+            Path.of("../spring-boot/src/test/java/io/raftlock/spring/boot");
 
     /** Runs once, after the next read of a balance. */
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
@@ -141,7 +141,7 @@ class TransactionRecipesTest {
         @Locked("accounts/#{#id}")
         @Transactional
         public void deposit(long id, long amount) {
-            LockedGuards.raiseFence(jdbc, accounts, id);
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
             Account account = entities.find(Account.class, id);
             account.setBalance(account.getBalance() + amount);
         }
@@ -150,7 +150,7 @@ class TransactionRecipesTest {
         @Locked("accounts/#{#id}")
         @Transactional
         public CompletableFuture<Long> depositLater(long id, long amount) {
-            LockedGuards.raiseFence(jdbc, accounts, id);
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
             long balance =
                     jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
             jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance + amount, id);
@@ -161,12 +161,13 @@ class TransactionRecipesTest {
                 retryFor = {
                     LockNotAcquiredException.class,
                     LockLostException.class,
-                    StaleTokenException.class
+                    StaleTokenException.class,
+                    CannotAcquireLockException.class
                 })
         @Locked("accounts/#{#id}")
         @Transactional
         public void depositWithRetries(long id, long amount) {
-            LockedGuards.raiseFence(jdbc, accounts, id);
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
             long balance =
                     jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
             jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance + amount, id);
@@ -181,8 +182,8 @@ class TransactionRecipesTest {
 
         @Locked("accounts/#{#id}")
         public void depositWithoutTransaction(long id, long amount) {
-            LockedGuards.raiseFence(jdbc, accounts, id);
-            LockedGuards.update(jdbc, accounts, id, "balance = ?", read(id) + amount);
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
+            LockedGuards.updateOrThrow(jdbc, accounts, id, "balance = ?", read(id) + amount);
         }
 
         private long read(long id) {
@@ -357,14 +358,16 @@ class TransactionRecipesTest {
 
     @Test
     void thePageShowsTheseMethods() throws IOException {
-        String source = Files.readString(THIS_FILE);
+        String source =
+                Files.readString(TESTS.resolve("TransactionRecipesTest.java"))
+                        + Files.readString(TESTS.resolve("MyBatisTest.java"));
 
         assertThat(
                         Pattern.compile("(?s)```java(.*?)```")
                                 .matcher(Files.readString(PAGE))
                                 .results()
                                 .map(block -> block.group(1)))
-                .hasSize(3)
+                .hasSize(4)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block));
     }
 
