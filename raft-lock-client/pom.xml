@@ -37,6 +37,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-observation</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -73,7 +78,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- Netty 4.1 has automatic modules only, and two modules in signatures are optional. -->
+            <!-- Netty 4.1 has automatic modules only, and some modules in signatures are optional. -->
             <arg>-Xlint:-exports,-module,-requires-automatic,-requires-transitive-automatic</arg>
           </compilerArgs>
           <!-- For the tests. The consumer tests use the module path. -->

@@ -9,6 +9,7 @@ module io.raftlock.client {
     requires io.netty.common;
     requires org.slf4j;
     requires static micrometer.core;
+    requires static micrometer.observation;
     requires static org.jspecify;
 
     exports io.raftlock.client;

@@ -1,10 +1,13 @@
 package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.raftlock.protocol.Request;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** Asynchronous tasks under a lock. */
 class AsyncTaskTest extends SimulatedClient {
@@ -121,18 +125,20 @@ class AsyncTaskTest extends SimulatedClient {
     }
 
     /** Whenever the cancel hits, the lock is free in the end, and not before the task is. */
-    @Test
-    void aFutureThatIsCancelledAtAnyTimeLeavesNoHold() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFutureThatIsCancelledAtAnyTimeLeavesNoHold(boolean isTimed) {
         openSession();
         for (int tenths = 0; tenths < 40; tenths++) {
             grants.clear();
             CompletableFuture<String> work = new CompletableFuture<>();
+            Function<LockGrant, CompletableFuture<String>> task =
+                    grant -> {
+                        grants.add(grant);
+                        return work;
+                    };
             CompletableFuture<String> result =
-                    lock.runAsync(
-                            grant -> {
-                                grants.add(grant);
-                                return work;
-                            });
+                    isTimed ? lock.runAsync(TTL, task) : lock.runAsync(task);
             loop.advance(ROUND_TRIP.dividedBy(10).multipliedBy(tenths));
             result.cancel(true);
             loop.advance(ROUND_TRIP.multipliedBy(3));
@@ -155,6 +161,41 @@ class AsyncTaskTest extends SimulatedClient {
         assertThat(result.handle((value, thrown) -> thrown).join())
                 .isInstanceOf(CancellationException.class);
         assertFree("after the cancel");
+    }
+
+    @Test
+    void aTimeoutLimitsTheWaitAndNotTheTask() {
+        CompletableFuture<String> first = lock.runAsync(Duration.ofSeconds(1), () -> stage);
+        CompletableFuture<String> second =
+                lock.runAsync(Duration.ofSeconds(2), grant -> fail("ran"));
+        loop.advance(Duration.ofSeconds(3));
+        assertThat(failureOf(second))
+                .isInstanceOf(TimeoutException.class)
+                .hasMessage("the lock \"k\" was still held by another owner after 2 s");
+        stage.complete("done");
+        loop.advance(ROUND_TRIP);
+        assertThat(valueOf(first)).isEqualTo("done");
+        assertFree("after both");
+    }
+
+    @Test
+    void anOutageIsNoTimeout() {
+        cluster.killAll();
+        CompletableFuture<String> result = lock.runAsync(Duration.ofSeconds(1), () -> stage);
+        loop.advance(Duration.ofSeconds(2));
+        assertThat(failureOf(result)).isInstanceOf(ClusterUnavailableException.class);
+    }
+
+    @Test
+    void optionsApplyToTheHold() {
+        AcquireOptions brief = AcquireOptions.defaults().maxHold(Duration.ofSeconds(1));
+        CompletableFuture<String> untimed = lock.runAsync(brief, grant -> stage);
+        CompletableFuture<String> timed = client.lock("other").runAsync(TTL, brief, grant -> stage);
+        loop.advance(Duration.ofSeconds(2));
+        stage.complete("too late");
+        loop.advance(ROUND_TRIP);
+        assertThat(failureOf(untimed)).isInstanceOf(LockLostException.class);
+        assertThat(failureOf(timed)).isInstanceOf(LockLostException.class);
     }
 
     @Test

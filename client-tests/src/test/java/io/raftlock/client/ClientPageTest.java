@@ -275,10 +275,11 @@ class ClientPageTest extends ThreadedClient {
         prices.readLock().run(() -> load());
         prices.writeLock().run(() -> store());
         DistributedSemaphore printers = client.semaphore("printers", 3);
+        printers.run(() -> print());
         try (LockGrant two = printers.acquire(2)) {
             print();
         }
-        assertThat(done).containsExactly("load", "store", "print");
+        assertThat(done).containsExactly("load", "store", "print", "print");
     }
 
     /** The consumer tests and {@link FencingRecipesTest} run the examples above these headings. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class NullArgumentTest extends SimulatedClient {
                     Map.entry(Supplier.class, (Supplier<Object>) () -> 1),
                     Map.entry(Function.class, (Function<Object, Object>) any -> 1),
                     Map.entry(MeterRegistry.class, new SimpleMeterRegistry()),
+                    Map.entry(ObservationRegistry.class, ObservationRegistry.NOOP),
                     Map.entry(UnavailablePolicy.class, UnavailablePolicy.REFUSE),
                     Map.entry(Credentials.class, new Credentials("user", "secret")),
                     Map.entry(TlsOptions.class, TlsOptions.defaults()),
@@ -67,6 +69,7 @@ class NullArgumentTest extends SimulatedClient {
                         RaftLockClient.class,
                         RaftLockClient.Builder.class,
                         DistributedLock.class,
+                        DistributedSemaphore.class,
                         AcquireOptions.class,
                         TlsOptions.class)
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
@@ -83,6 +86,7 @@ class NullArgumentTest extends SimulatedClient {
         return Stream.of(
                         client,
                         lock,
+                        client.semaphore("s", 1),
                         RaftLockClient.builder(),
                         AcquireOptions.defaults(),
                         TlsOptions.defaults())

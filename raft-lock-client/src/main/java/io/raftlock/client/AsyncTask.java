@@ -2,10 +2,13 @@ package io.raftlock.client;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -15,9 +18,18 @@ import java.util.function.Function;
 final class AsyncTask<T extends @Nullable Object> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Function<? super LockGrant, ? extends CompletionStage<T>> body;
+    private final Executor context;
 
-    private AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        this.body = body;
+    AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        this(body, Runnable::run);
+    }
+
+    /**
+     * @param context runs the task and completes the result, directly on the calling thread
+     */
+    AsyncTask(Function<? super LockGrant, ? extends CompletionStage<T>> body, Executor context) {
+        this.body = Objects.requireNonNull(body, "body");
+        this.context = context;
     }
 
     /**
@@ -25,19 +37,39 @@ final class AsyncTask<T extends @Nullable Object> {
      *
      * @param acquire is cancelled if the result is completed first
      */
-    static <T extends @Nullable Object> CompletableFuture<T> run(
-            CompletableFuture<LockGrant> acquire,
-            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
-        AsyncTask<T> task = new AsyncTask<>(body);
-        CompletableFuture<?> unused = acquire.whenComplete(task::acquired);
-        unused = task.result.whenComplete((any, thrown) -> acquire.cancel(false));
-        return task.result;
+    CompletableFuture<T> runAfter(CompletableFuture<LockGrant> acquire) {
+        return start(acquire, this::acquired);
     }
 
-    private void acquired(@Nullable LockGrant grant, @Nullable Throwable failure) {
-        if (grant == null) {
-            result.completeExceptionally(Objects.requireNonNull(failure));
-        } else if (result.isDone()) {
+    /** Runs the task if the lock is acquired in time, and otherwise fails the result. */
+    CompletableFuture<T> runWithin(DistributedLock lock, Duration longest, AcquireOptions options) {
+        Objects.requireNonNull(options, "options");
+        return start(
+                lock.tryAcquireAsync(longest, options.failIfUnavailable()),
+                grant -> {
+                    if (grant.isPresent()) {
+                        acquired(grant.get());
+                    } else {
+                        result.completeExceptionally(Timeouts.ofLock(lock.name(), longest));
+                    }
+                });
+    }
+
+    /** Depends on the acquire itself: a stage in between could be cancelled, and drop the grant. */
+    private <A> CompletableFuture<T> start(CompletableFuture<A> acquire, Consumer<A> onValue) {
+        CompletableFuture<?> unused =
+                acquire.whenComplete(
+                        (value, failure) ->
+                                context.execute(
+                                        failure == null
+                                                ? () -> onValue.accept(value)
+                                                : () -> result.completeExceptionally(failure)));
+        unused = result.whenComplete((any, thrown) -> acquire.cancel(false));
+        return result;
+    }
+
+    private void acquired(LockGrant grant) {
+        if (result.isDone()) {
             CompletableFuture<Void> unused = grant.releaseAsync();
         } else {
             run(grant);
@@ -61,7 +93,10 @@ final class AsyncTask<T extends @Nullable Object> {
     private void ended(LockGrant grant, @Nullable T value, @Nullable Throwable thrown) {
         CompletableFuture<Void> unused =
                 grant.releaseAsync()
-                        .whenComplete((released, lost) -> complete(value, thrown, causeOf(lost)));
+                        .whenComplete(
+                                (released, lost) ->
+                                        context.execute(
+                                                () -> complete(value, thrown, causeOf(lost))));
     }
 
     /** An exception of the task takes precedence over the loss of its lock. */

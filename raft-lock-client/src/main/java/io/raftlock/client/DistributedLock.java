@@ -264,9 +264,7 @@ public interface DistributedLock extends Lock {
 
     private void lockWithin(Duration longest) throws InterruptedException, TimeoutException {
         if (!tryLock(longest, AcquireOptions.defaults().failIfUnavailable())) {
-            throw new TimeoutException(
-                    "the lock \"%s\" was still held by another owner after %s"
-                            .formatted(name(), Durations.seconds(longest)));
+            throw Timeouts.ofLock(name(), longest);
         }
     }
 
@@ -282,6 +280,9 @@ public interface DistributedLock extends Lock {
      * <p>Cancelling the future, or completing it in any other way, ends the wait for the lock, and
      * the task never runs. A task that is running is not cancelled: it holds the lock until its
      * stage completes.
+     *
+     * <p>If the client has an observation registry, the task runs and the future completes in the
+     * scope of the caller's current observation.
      *
      * @param body the task, called like a dependent of {@link #acquireAsync()}
      * @return completes with the result of the task after the lock is released; fails as {@link
@@ -301,8 +302,45 @@ public interface DistributedLock extends Lock {
      */
     default <T extends @Nullable Object> CompletableFuture<T> runAsync(
             Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return new AsyncTask<T>(body).runAfter(acquireAsync());
+    }
+
+    /** Runs a task as {@link #runAsync(Function)} does, with options for the acquire. */
+    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return new AsyncTask<T>(body).runAfter(acquireAsync(options));
+    }
+
+    /** As {@link #runAsync(Duration, Function)}, for a task that does not need the grant. */
+    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration longest, Supplier<? extends CompletionStage<T>> body) {
         Objects.requireNonNull(body, "body");
-        return AsyncTask.run(acquireAsync(), body);
+        return runAsync(longest, grant -> body.get());
+    }
+
+    /** As {@link #runAsync(Duration, AcquireOptions, Function)}, with the default options. */
+    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration longest, Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return runAsync(longest, AcquireOptions.defaults(), body);
+    }
+
+    /**
+     * Runs a task as {@link #runAsync(Function)} does, but waits for the lock no longer than the
+     * given time, which does not limit the task.
+     *
+     * @param longest how long to wait, as for {@link #tryAcquireAsync(Duration)}
+     * @param options the options for the acquire
+     * @param body the task
+     * @return fails with {@link TimeoutException} if the lock was still held by another owner after
+     *     that time, or with {@link ClusterUnavailableException} if the cluster did not respond; in
+     *     both cases the task has not run
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration longest,
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return new AsyncTask<T>(body).runWithin(this, longest, options);
     }
 
     /**

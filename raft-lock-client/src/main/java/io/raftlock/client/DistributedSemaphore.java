@@ -1,8 +1,13 @@
 package io.raftlock.client;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A number of permits that all clients of the cluster share. Permits are held by grants, not by
@@ -11,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>{@code
  * DistributedSemaphore printers = client.semaphore("printers", 3);
- * try (LockGrant permit = printers.acquire()) {
- *     print();
+ * printers.run(() -> print());
+ * try (LockGrant two = printers.acquire(2)) {
+ *     printBothSides();
  * }
  * }</pre>
  *
@@ -90,6 +96,82 @@ public interface DistributedSemaphore {
     default boolean resetPermits() {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement resetPermits");
+    }
+
+    /**
+     * Runs a task while holding one permit: calls {@link #acquire()}, then the task, then {@link
+     * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another
+     * one, and an interrupt ends the wait.
+     *
+     * <p>An exception from the task is rethrown unchanged. If the release fails too, its exception
+     * is added as a suppressed exception.
+     *
+     * @param body the task
+     * @throws LockLostException if the permit was lost before the task had ended
+     * @throws java.util.concurrent.CancellationException if the thread was interrupted before it
+     *     acquired the permit; the interrupt flag stays set
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default void run(Runnable body) {
+        Objects.requireNonNull(body, "body");
+        try (Unlocking end = acquire()::release) {
+            body.run();
+        }
+    }
+
+    /**
+     * Calls a task while holding one permit, as {@link #run(Runnable)} does, and returns its
+     * result.
+     *
+     * @param body the task
+     * @throws Exception if the task throws it
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
+        Objects.requireNonNull(body, "body");
+        try (Unlocking end = acquire()::release) {
+            return body.call();
+        }
+    }
+
+    /**
+     * Runs a task as {@link #run(Runnable)} does, but waits for the permit no longer than the given
+     * time, which does not limit the task.
+     *
+     * @param longest how long to wait, as for {@link #tryAcquire(Duration)}
+     * @param body the task
+     * @throws TimeoutException if no permit was available in that time; the task has not run
+     * @throws ClusterUnavailableException if the cluster did not respond in that time; the task has
+     *     not run
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default void run(Duration longest, Runnable body) throws TimeoutException {
+        Objects.requireNonNull(body, "body");
+        try (Unlocking end = acquireWithin(longest)::release) {
+            body.run();
+        }
+    }
+
+    /**
+     * Calls a task as {@link #run(Duration, Runnable)} does, and returns its result.
+     *
+     * @param longest how long to wait for the permit
+     * @param body the task
+     * @throws TimeoutException if no permit was available in that time; the task has not run
+     * @throws Exception if the task throws it
+     */
+    @SuppressWarnings("try") // the resource is there to be closed
+    default <T extends @Nullable Object> T call(Duration longest, Callable<T> body)
+            throws Exception {
+        Objects.requireNonNull(body, "body");
+        try (Unlocking end = acquireWithin(longest)::release) {
+            return body.call();
+        }
+    }
+
+    private LockGrant acquireWithin(Duration longest) throws TimeoutException {
+        return tryAcquire(1, longest, AcquireOptions.defaults().failIfUnavailable())
+                .orElseThrow(() -> Timeouts.ofSemaphore(name(), longest));
     }
 
     /** Waits for one permit, as {@link #acquire(int, AcquireOptions)} does. */

@@ -5,6 +5,12 @@ import io.raftlock.client.internal.bridge.ApiAccess;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
 /** Gives the internal packages what is package-private here. */
 final class PackageAccess extends ApiAccess {
     @Override
@@ -15,6 +21,19 @@ final class PackageAccess extends ApiAccess {
     @Override
     public @Nullable UnavailablePolicy policyOf(AcquireOptions options) {
         return options.policy;
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            DistributedLock lock,
+            @Nullable Duration longest,
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body,
+            Executor context) {
+        AsyncTask<T> task = new AsyncTask<>(body, context);
+        return longest == null
+                ? task.runAfter(lock.acquireAsync(options))
+                : task.runWithin(lock, longest, options);
     }
 
     @Override

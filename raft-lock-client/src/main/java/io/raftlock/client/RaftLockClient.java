@@ -3,6 +3,7 @@ package io.raftlock.client;
 import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.raftlock.client.internal.ClientCore;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.HandOffLimit;
@@ -10,7 +11,9 @@ import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientMetrics;
 import io.raftlock.client.internal.bridge.ClientSettings;
+import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.bridge.MicrometerMetrics;
+import io.raftlock.client.internal.bridge.MicrometerTracing;
 import io.raftlock.client.internal.bridge.Platform;
 import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.locks.ClusterStripedLock;
@@ -356,6 +359,7 @@ public final class RaftLockClient implements AutoCloseable {
         private @Nullable Credentials credentials;
         private @Nullable TlsOptions tls;
         private Duration longWaitThreshold = Duration.ofSeconds(30);
+        private ClientTracing tracing = ClientTracing.NONE;
 
         /** Returns the metrics of a client with that name. */
         private Function<String, ClientMetrics> metrics = client -> ClientMetrics.NONE;
@@ -562,11 +566,25 @@ public final class RaftLockClient implements AutoCloseable {
         }
 
         /**
+         * Reports each wait for a lock as the Micrometer observation {@code raftlock.acquire},
+         * which a tracer records as a span in the caller's trace. Also makes {@link
+         * DistributedLock#runAsync} keep the caller's current observation. Default: no
+         * observations.
+         *
+         * @param registry its handlers run on the caller's thread or on the callback executor, and
+         *     must not acquire locks. An exception from a handler does not affect the lock
+         */
+        public Builder observationRegistry(ObservationRegistry registry) {
+            tracing = MicrometerTracing.create(Objects.requireNonNull(registry, "registry"));
+            return this;
+        }
+
+        /**
          * Builds the client. Does not wait for the cluster: the first call that needs it does.
          *
          * @throws IllegalStateException if there are no endpoints
-         * @throws IllegalArgumentException if a file of {@link #tls} cannot be used, or {@link
-         *     #localHandOff} is set without {@link #cacheFor}
+         * @throws IllegalArgumentException if a file or certificate of {@link #tls} cannot be used,
+         *     or {@link #localHandOff} is set without {@link #cacheFor}
          */
         public RaftLockClient build() {
             requireComplete();
@@ -593,7 +611,8 @@ public final class RaftLockClient implements AutoCloseable {
                             clientName,
                             login,
                             callbackExecutor,
-                            metrics);
+                            metrics,
+                            tracing);
             return new RaftLockClient(ClientCore.create(settings, platform));
         }
 

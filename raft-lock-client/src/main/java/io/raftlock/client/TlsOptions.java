@@ -19,9 +19,11 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -32,23 +34,27 @@ import java.util.stream.Stream;
  * change are reloaded while the client runs.
  */
 public final class TlsOptions {
-    private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, null, new char[0]);
+    private static final TlsOptions DEFAULTS = new TlsOptions(null, null, null, new char[0]);
 
-    private final @Nullable Path authority;
-    private final @Nullable Path certificate;
-    private final @Nullable Path key;
+    private final @Nullable Source<List<X509Certificate>> authorities;
+    private final @Nullable Source<Identity> identity;
     private final @Nullable Path store;
     private final char[] password;
 
+    /**
+     * Where a setting comes from.
+     *
+     * @param files empty if the application supplies the value
+     */
+    private record Source<T>(List<Path> files, Supplier<T> reader) {}
+
     private TlsOptions(
-            @Nullable Path authority,
-            @Nullable Path certificate,
-            @Nullable Path key,
+            @Nullable Source<List<X509Certificate>> authorities,
+            @Nullable Source<Identity> identity,
             @Nullable Path store,
             char[] password) {
-        this.authority = authority;
-        this.certificate = certificate;
-        this.key = key;
+        this.authorities = authorities;
+        this.identity = identity;
         this.store = store;
         this.password = password;
     }
@@ -67,8 +73,31 @@ public final class TlsOptions {
      * @param pem a PEM file with one or more CA certificates
      */
     public TlsOptions authority(Path pem) {
-        return new TlsOptions(
-                Objects.requireNonNull(pem, "pem"), certificate, key, store, password);
+        Objects.requireNonNull(pem, "pem");
+        return withAuthorities(new Source<>(List.of(pem), () -> new PemFile(pem).certificates()));
+    }
+
+    /**
+     * As {@link #authority}, which it replaces, for CA certificates that are not in a file.
+     *
+     * @param current returns one or more certificates. It is called again, on a background thread,
+     *     whenever the client connects, and later connections use a changed result
+     */
+    public TlsOptions authorities(Supplier<? extends Collection<X509Certificate>> current) {
+        Objects.requireNonNull(current, "current");
+        return withAuthorities(new Source<>(List.of(), () -> requireAny(current.get())));
+    }
+
+    private static List<X509Certificate> requireAny(Collection<X509Certificate> authorities) {
+        if (authorities.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "there is no CA certificate to trust: supply at least one");
+        }
+        return List.copyOf(authorities);
+    }
+
+    private TlsOptions withAuthorities(Source<List<X509Certificate>> source) {
+        return new TlsOptions(source, identity, store, password);
     }
 
     /**
@@ -78,54 +107,73 @@ public final class TlsOptions {
      * @param key a file with its unencrypted private key, in PKCS#8, PKCS#1 or SEC1 format
      */
     public TlsOptions certificate(Path pem, Path key) {
-        return new TlsOptions(
-                authority,
-                Objects.requireNonNull(pem, "pem"),
-                Objects.requireNonNull(key, "key"),
-                store,
-                password);
+        Objects.requireNonNull(pem, "pem");
+        Objects.requireNonNull(key, "key");
+        return withIdentity(new Source<>(List.of(pem, key), () -> Identity.read(pem, key)));
+    }
+
+    /**
+     * As {@link #certificate}, which it replaces, for a key and certificate that are not in files.
+     *
+     * @param current returns the private key with its chain of X.509 certificates. It is called
+     *     again like the supplier of {@link #authorities}
+     */
+    public TlsOptions keyEntry(Supplier<KeyStore.PrivateKeyEntry> current) {
+        Objects.requireNonNull(current, "current");
+        return withIdentity(new Source<>(List.of(), () -> identityOf(current.get())));
+    }
+
+    private static Identity identityOf(KeyStore.PrivateKeyEntry entry) {
+        return new Identity(entry.getPrivateKey(), x509(entry.getCertificateChain()));
+    }
+
+    private TlsOptions withIdentity(Source<Identity> source) {
+        return new TlsOptions(authorities, source, store, password);
     }
 
     /**
      * Uses a key store: its private key entry, if any, as the client certificate, and its CA
-     * certificates, if any, as the trusted CAs. Settings made with {@link #authority} or {@link
-     * #certificate} take precedence.
+     * certificates, if any, as the trusted CAs. The other settings take precedence.
      *
      * @param file a PKCS 12 file, such as {@code billing.p12}
      * @param password the password of the file and its key
      */
     public TlsOptions store(Path file, char[] password) {
         return new TlsOptions(
-                authority,
-                certificate,
-                key,
+                authorities,
+                identity,
                 Objects.requireNonNull(file, "file"),
                 Objects.requireNonNull(password, "password").clone());
     }
 
     /**
-     * Reads the files.
+     * Reads the files and calls the suppliers.
      *
      * @throws IllegalArgumentException if one cannot be used
      */
     Reloaded<TlsClient> open() {
-        return new Reloaded<>(
-                Stream.of(authority, certificate, key, store).filter(Objects::nonNull).toList(),
-                this::read);
+        List<Path> files = new ArrayList<>();
+        List<Supplier<?>> supplied = new ArrayList<>();
+        for (Source<?> source :
+                Stream.of(authorities, identity).filter(Objects::nonNull).toList()) {
+            files.addAll(source.files());
+            if (source.files().isEmpty()) {
+                supplied.add(source.reader());
+            }
+        }
+        if (store != null) {
+            files.add(store);
+        }
+        return Reloaded.of(files, supplied, this::read);
     }
 
     private TlsClient read() {
-        List<X509Certificate> trusted = new ArrayList<>();
-        Identity identity = store == null ? null : readStore(store, trusted);
-        if (authority != null) {
-            trusted.clear();
-            trusted.addAll(new PemFile(authority).certificates());
-        }
-        if (certificate != null && key != null) {
-            identity = Identity.read(certificate, key);
-        }
+        List<X509Certificate> inStore = new ArrayList<>();
+        Identity ofStore = store == null ? null : readStore(store, inStore);
+        List<X509Certificate> trusted = authorities == null ? inStore : authorities.reader().get();
         return new TlsClient(
-                trusted.isEmpty() ? PeerTrust.ofPlatform() : PeerTrust.of(trusted), identity);
+                trusted.isEmpty() ? PeerTrust.ofPlatform() : PeerTrust.of(trusted),
+                identity == null ? ofStore : identity.reader().get());
     }
 
     /** Adds the authorities in the store to the list, and returns the first key. */

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What is made of some files, and made again when they have changed. If the new files cannot be
@@ -20,11 +21,12 @@ public final class Reloaded<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
     private final List<Path> files;
+    private final List<Supplier<?>> supplied;
     private final UnaryOperator<T> renew;
-    private byte[][] used;
+    private Object[] used;
 
     /** Files that could not be used, or null. */
-    private byte @Nullable [][] refused;
+    private Object @Nullable [] refused;
 
     private boolean hasWarned;
     private volatile boolean isRefused;
@@ -46,10 +48,30 @@ public final class Reloaded<T> implements Supplier<T> {
      * @param renew does the same for changed files, and is given the value in use
      */
     public Reloaded(List<Path> files, Supplier<T> read, UnaryOperator<T> renew) {
+        this(files, List.of(), read, renew);
+    }
+
+    private Reloaded(
+            List<Path> files,
+            List<Supplier<?>> supplied,
+            Supplier<T> read,
+            UnaryOperator<T> renew) {
         this.files = List.copyOf(files);
+        this.supplied = List.copyOf(supplied);
         this.renew = renew;
         this.used = contents();
         this.value = read.get();
+    }
+
+    /**
+     * Reads a value that also depends on certificates in memory.
+     *
+     * @param supplied return those certificates, which are watched for changes like the files
+     * @param read throws an {@link IllegalArgumentException} if they cannot be used
+     */
+    public static <T> Reloaded<T> of(
+            List<Path> files, List<Supplier<?>> supplied, Supplier<T> read) {
+        return new Reloaded<>(files, supplied, read, former -> read.get());
     }
 
     /** Returns the value, without a look at the files. */
@@ -69,7 +91,7 @@ public final class Reloaded<T> implements Supplier<T> {
      * certificate may have become valid.
      */
     public synchronized void look() {
-        byte[][] found = contents();
+        Object[] found = contents();
         if (Arrays.deepEquals(found, used)) {
             forgetRefusal();
             return;
@@ -99,12 +121,26 @@ public final class Reloaded<T> implements Supplier<T> {
     }
 
     private String names() {
-        return String.join(", ", files.stream().map(Path::toString).toList());
+        return supplied.isEmpty()
+                ? String.join(", ", files.stream().map(Path::toString).toList())
+                : "certificates";
     }
 
     /** Not the times of the files: a copy or a link may keep them. */
-    private byte[][] contents() {
-        return files.stream().map(Reloaded::content).toArray(byte[][]::new);
+    private Object[] contents() {
+        return Stream.concat(
+                        files.stream().map(Reloaded::content),
+                        supplied.stream().map(Reloaded::valueOf))
+                .toArray();
+    }
+
+    private static Object valueOf(Supplier<?> supplier) {
+        try {
+            return supplier.get();
+        } catch (RuntimeException unavailable) {
+            // Like an unreadable file: reading the value reports it.
+            return new byte[0];
+        }
     }
 
     private static byte[] content(Path file) {

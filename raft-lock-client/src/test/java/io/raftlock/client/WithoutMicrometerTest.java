@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 import java.io.File;
+import java.lang.reflect.Method;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Micrometer is optional for programs. */
@@ -22,7 +25,14 @@ class WithoutMicrometerTest {
         public String call() {
             try (RaftLockClient client =
                     RaftLockClient.builder().endpoints("127.0.0.1:1").clientName("a").build()) {
-                return client.lock("k") + " of " + client;
+                DistributedLock lock = client.lock("k");
+                String description = lock + " of " + client;
+                lock.runAsync(() -> new CompletableFuture<Void>()).cancel(false);
+                // Frameworks inspect beans, which loads the types in their signatures.
+                for (Object bean : List.of(client, lock, client.semaphore("s", 1))) {
+                    Method[] unused = bean.getClass().getDeclaredMethods();
+                }
+                return description;
             }
         }
     }

@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** Files for TLS that can and cannot be used, on both ends. */
 class TlsFilesTest {
@@ -123,6 +125,21 @@ class TlsFilesTest {
             assertThat(value.get()).isEqualTo(2);
             assertThat(log.lines()).hasSize(2).last().asString().startsWith("new connections use");
         }
+    }
+
+    @Test
+    void suppliedCertificatesAreWatchedLikeFiles() {
+        AtomicReference<String> text = new AtomicReference<>("1");
+        Supplier<Integer> number = () -> Integer.valueOf(text.get());
+        Reloaded<Integer> value = Reloaded.of(List.of(), List.of(number), number);
+
+        text.set("unusable");
+        value.look();
+        assertThat(value.get()).isEqualTo(1);
+        text.set("2");
+        value.look();
+        assertThat(value.get()).isEqualTo(2);
+        requireRefused(TlsOptions.defaults().authorities(List::of), "no CA certificate to trust");
     }
 
     private static Integer number(Path file) {

@@ -3,7 +3,9 @@ package io.raftlock.client.internal.bridge;
 import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.DetachedHold;
+import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LossReason;
@@ -15,11 +17,16 @@ import io.raftlock.client.internal.base.OptionValues;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
- * The constructors and fields of public types that are not part of the API. The API's package
- * provides them before it builds the first client.
+ * The members of the API's package that are not public. That package provides them before it builds
+ * the first client.
  */
 public abstract class ApiAccess {
     private static volatile @Nullable ApiAccess installed;
@@ -36,6 +43,19 @@ public abstract class ApiAccess {
 
     /** Returns null if the options leave the policy to the client. */
     public abstract @Nullable UnavailablePolicy policyOf(AcquireOptions options);
+
+    /**
+     * Runs a task as {@link DistributedLock#runAsync} does.
+     *
+     * @param longest null to wait without a limit
+     * @param context from {@link ClientTracing#captureContext}
+     */
+    public abstract <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            DistributedLock lock,
+            @Nullable Duration longest,
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body,
+            Executor context);
 
     public abstract DetachedHold detachedHold(String lockName, FencingToken token, long secret);
 

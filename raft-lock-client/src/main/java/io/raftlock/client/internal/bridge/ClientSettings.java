@@ -30,4 +30,5 @@ public record ClientSettings(
         String clientName,
         @Nullable Login login,
         @Nullable Executor callbackExecutor,
-        Function<String, ClientMetrics> metrics) {}
+        Function<String, ClientMetrics> metrics,
+        ClientTracing tracing) {}

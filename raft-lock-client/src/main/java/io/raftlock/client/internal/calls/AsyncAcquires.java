@@ -6,6 +6,7 @@ import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.bridge.ClientMetrics;
+import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
@@ -73,12 +74,16 @@ public final class AsyncAcquires {
                 CallPromise.withCallback(this::onSettled);
         private final AtomicBoolean isCompleted = new AtomicBoolean();
 
+        /** Set before any other thread has the call. Ends before the future's dependents run. */
+        private ClientTracing.Span span = ClientTracing.Span.NONE;
+
         AsyncCall(AcquireFuture<T> future, Function<Optional<LockGrant>, T> result) {
             this.future = future;
             this.result = result;
         }
 
         void start(AcquireSpec spec, WaitMode waitMode, AcquireCall.@Nullable Timeout timeout) {
+            span = context.settings().tracing().startWait(spec.lock());
             AcquireCall call = handover.newCall(spec, waitMode, promise, timeout);
             if (timeout != null) {
                 handover.reportOutage(call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
@@ -86,14 +91,21 @@ public final class AsyncAcquires {
             // Also when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
                     future.whenComplete(
-                            (any, thrown) ->
-                                    handover.giveUp(call, ClientMetrics.Outcome.CANCELLED));
+                            (any, thrown) -> {
+                                handover.giveUp(call, ClientMetrics.Outcome.CANCELLED);
+                                span.end(ClientMetrics.Outcome.CANCELLED);
+                            });
             handover.submit(call);
         }
 
         private void onSettled() {
             context.callbacks().run(this::completeFuture);
             future.setCompleter(this::completeFuture);
+        }
+
+        private void fail(Throwable failure) {
+            span.fail(failure);
+            future.completeExceptionally(failure);
         }
 
         private void completeFuture() {
@@ -106,12 +118,16 @@ public final class AsyncAcquires {
                 grant = AcquireHandover.stillHeld(promise).map(HeldGrant.factory(holds));
                 value = result.apply(grant);
             } catch (RuntimeException failure) {
-                future.completeExceptionally(failure);
+                fail(failure);
                 return;
             } catch (OutOfMemoryError full) {
-                future.completeExceptionally(holds.giveUpSession(full));
+                fail(holds.giveUpSession(full));
                 return;
             }
+            span.end(
+                    grant.isEmpty()
+                            ? ClientMetrics.Outcome.TIMEOUT
+                            : ClientMetrics.Outcome.ACQUIRED);
             if (grant.isEmpty()) {
                 future.complete(value);
             } else if (!handover.nesting()

@@ -9,6 +9,8 @@ import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.LockKey;
 import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.client.internal.bridge.ClientMetrics.Outcome;
+import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.calls.Calls;
 import io.raftlock.client.internal.calls.HeldGrant;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -152,9 +155,11 @@ final class ClusterLock implements DistributedLock {
     private HeldGrant acquire(AcquireOptions options, UnaryOperator<AcquireSpec> change) {
         try {
             requireNotInterrupted();
-            return new HeldGrant(
-                    calls.blocking().acquireInterruptibly(change.apply(specOfGrant(options))),
-                    calls.holds());
+            Optional<Hold> hold =
+                    traced(
+                            change.apply(specOfGrant(options)),
+                            spec -> Optional.of(calls.blocking().acquireInterruptibly(spec)));
+            return new HeldGrant(hold.orElseThrow(), calls.holds());
         } catch (InterruptedException interrupted) {
             throw Errors.interrupted(interrupted);
         }
@@ -165,8 +170,9 @@ final class ClusterLock implements DistributedLock {
         Objects.requireNonNull(longest, "longest");
         try {
             requireNotInterrupted();
-            return calls.blocking()
-                    .tryFor(specOfGrant(options), Durations.nanos(longest))
+            return traced(
+                            specOfGrant(options),
+                            spec -> calls.blocking().tryFor(spec, Durations.nanos(longest)))
                     .map(HeldGrant.factory(calls.holds()));
         } catch (InterruptedException interrupted) {
             throw Errors.interrupted(interrupted);
@@ -183,6 +189,28 @@ final class ClusterLock implements DistributedLock {
             Duration longest, AcquireOptions options) {
         Objects.requireNonNull(longest, "longest");
         return calls.async().tryAsync(specOfGrant(options), Durations.nanos(longest));
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return runAsync(AcquireOptions.defaults(), body);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return ApiAccess.get().runAsync(this, null, options, body, tracing().captureContext());
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration longest,
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        Objects.requireNonNull(longest, "longest");
+        return ApiAccess.get().runAsync(this, longest, options, body, tracing().captureContext());
     }
 
     /** Acquires the lock for this thread, or only counts up if the thread holds it already. */
@@ -202,11 +230,12 @@ final class ClusterLock implements DistributedLock {
             AcquireSpec spec =
                     AcquireSpec.of(key, owner.number(), options, calls.context().settings());
             Optional<Hold> hold =
-                    attempt.acquire(
+                    traced(
                             owner.isIdle()
                                     ? spec
                                     : spec.whileHolding(
-                                            owner.cachedInUse(), owner.readHoldUpgradedBy(key)));
+                                            owner.cachedInUse(), owner.readHoldUpgradedBy(key)),
+                            attempt);
             hold.ifPresent(acquired -> owner.acquired(key, acquired));
             return hold.isPresent();
         } catch (LockLostException lost) {
@@ -235,6 +264,28 @@ final class ClusterLock implements DistributedLock {
 
     private interface Attempt<X extends Exception> {
         Optional<Hold> acquire(AcquireSpec spec) throws X;
+    }
+
+    /** Makes a blocking attempt in a span, unless it is a candidate's, which may never end. */
+    private <X extends Exception> Optional<Hold> traced(AcquireSpec spec, Attempt<X> attempt)
+            throws X {
+        ClientTracing tracing = tracing();
+        if (tracing == ClientTracing.NONE || spec.options().isPatient) {
+            return attempt.acquire(spec);
+        }
+        ClientTracing.Span span = tracing.startWait(spec.lock());
+        try {
+            Optional<Hold> hold = attempt.acquire(spec);
+            span.end(hold.isPresent() ? Outcome.ACQUIRED : Outcome.TIMEOUT);
+            return hold;
+        } catch (Throwable thrown) {
+            span.fail(thrown);
+            throw thrown;
+        }
+    }
+
+    private ClientTracing tracing() {
+        return calls.context().settings().tracing();
     }
 
     private <T extends @Nullable Object> T asOwner(Function<ThreadOwner, T> call) {

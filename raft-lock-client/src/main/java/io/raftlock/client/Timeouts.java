@@ -1,0 +1,23 @@
+package io.raftlock.client;
+
+import io.raftlock.client.internal.base.Durations;
+
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+
+/** The exceptions of tasks that did not run because their wait timed out. */
+final class Timeouts {
+    private Timeouts() {}
+
+    static TimeoutException ofLock(String name, Duration waited) {
+        return new TimeoutException(
+                "the lock \"%s\" was still held by another owner after %s"
+                        .formatted(name, Durations.seconds(waited)));
+    }
+
+    static TimeoutException ofSemaphore(String name, Duration waited) {
+        return new TimeoutException(
+                "no permit of the semaphore \"%s\" was available within %s"
+                        .formatted(name, Durations.seconds(waited)));
+    }
+}

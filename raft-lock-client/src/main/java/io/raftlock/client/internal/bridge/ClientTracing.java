@@ -1,0 +1,37 @@
+package io.raftlock.client.internal.bridge;
+
+import io.raftlock.protocol.LockRequest;
+
+import java.util.concurrent.Executor;
+
+/**
+ * Adds waits for locks to the application's traces; by default, does nothing. Implementations run
+ * application code, so the loop must never call them. They do not throw what that code throws.
+ */
+public interface ClientTracing {
+    ClientTracing NONE = new ClientTracing() {};
+
+    /** One wait for a lock. Any thread but the loop may end it, and the first end counts. */
+    interface Span {
+        Span NONE = new Span() {};
+
+        default void end(ClientMetrics.Outcome outcome) {}
+
+        /** Ends the span with the exception that the caller gets. */
+        default void fail(Throwable thrown) {}
+    }
+
+    /** Starts a span in the trace of the current thread. */
+    default Span startWait(LockRequest lock) {
+        return Span.NONE;
+    }
+
+    /**
+     * Captures the trace context of the current thread.
+     *
+     * @return runs each task in that context, directly on the thread that submits it
+     */
+    default Executor captureContext() {
+        return Runnable::run;
+    }
+}
