@@ -13,21 +13,44 @@ import io.netty.util.concurrent.Future;
 
 import jdk.net.ExtendedSocketOptions;
 
+import java.io.IOException;
+import java.net.SocketOption;
+import java.nio.channels.SocketChannel;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Creates event loops and sockets with the server's options. */
 public final class Sockets {
     /** TCP keep-alive: idle time in seconds, interval in seconds, number of probes. */
     private static final Map<ChannelOption<Integer>, Integer> KEEPALIVE =
-            Map.of(
-                    NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), 10,
-                    NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), 5,
-                    NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), 3);
+            supported(
+                    Map.of(
+                            ExtendedSocketOptions.TCP_KEEPIDLE, 10,
+                            ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
+                            ExtendedSocketOptions.TCP_KEEPCOUNT, 3));
 
     private static final long STOP_MILLIS = 1_000;
 
     private Sockets() {}
+
+    /**
+     * Leaves out the options that this JDK lacks, as older ones do on Windows. Netty would log a
+     * warning for each of them on every connection.
+     */
+    private static Map<ChannelOption<Integer>, Integer> supported(
+            Map<SocketOption<Integer>, Integer> options) {
+        Set<SocketOption<?>> known;
+        try (SocketChannel probe = SocketChannel.open()) {
+            known = probe.supportedOptions();
+        } catch (IOException unknown) {
+            known = Set.copyOf(options.keySet());
+        }
+        return options.keySet().stream()
+                .filter(known::contains)
+                .collect(Collectors.toUnmodifiableMap(NioChannelOption::of, options::get));
+    }
 
     /** Returns new event loops, which start their threads on first use. */
     public static EventLoopGroup loops(int count, String name) {

@@ -5,18 +5,35 @@ import io.raftlock.server.raft.storage.DiskFault;
 import io.raftlock.server.raft.storage.Disks;
 
 import org.rocksdb.NativeLibraryLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Loads the native library of RocksDB and leaves no file of it on the disk. RocksDB itself leaves
  * 15 MiB in the directory for temporary files whenever a process is killed.
+ *
+ * <p>Windows does not delete a library that is loaded. There the copy stays until the next process
+ * loads the library.
  */
 final class RocksLibrary {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
+
+    /** Followed by the id of the process and a random number. */
+    private static final String PREFIX = Disks.SCRATCH_PREFIX + "rocksdb-";
+
+    private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,18})-.*");
+
     private RocksLibrary() {}
 
     /**
@@ -44,12 +61,41 @@ final class RocksLibrary {
     }
 
     private static void loadFrom(Path directory) throws IOException {
-        Path unpacked = Files.createTempDirectory(directory, Disks.SCRATCH_PREFIX);
+        Path unpacked =
+                Files.createTempDirectory(directory, PREFIX + ProcessHandle.current().pid() + "-");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
         } finally {
             // Once loaded, the library does not need its file.
-            TemporaryFolder.delete(unpacked);
+            if (!tryDelete(unpacked)) {
+                deleteLeftovers(directory);
+            }
+        }
+    }
+
+    /** Deletes the copies of processes that have ended, as far as this user may. */
+    static void deleteLeftovers(Path directory) {
+        try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            for (Path copy : copies) {
+                Matcher name = NAME.matcher(String.valueOf(copy.getFileName()));
+                if (name.matches()
+                        && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
+                        && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()) {
+                    tryDelete(copy);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException failure) {
+            LOG.debug("Cannot look for old copies of RocksDB in {}", directory, failure);
+        }
+    }
+
+    private static boolean tryDelete(Path copy) {
+        try {
+            TemporaryFolder.delete(copy);
+            return true;
+        } catch (IOException failure) {
+            LOG.debug("Cannot delete {}", copy, failure);
+            return false;
         }
     }
 }

@@ -19,10 +19,12 @@ public final class DirectWrites {
      */
     public static boolean arePossible(Path directory) {
         Path probe = directory.resolve("direct.probe");
-        try (EnvOptions direct = new EnvOptions().setUseMmapWrites(false).setUseDirectWrites(true);
-                Options options = new Options();
-                SstFileWriter table = new SstFileWriter(direct, options)) {
-            try {
+        try {
+            // The probe is closed before it is deleted, which Windows requires.
+            try (EnvOptions direct =
+                            new EnvOptions().setUseMmapWrites(false).setUseDirectWrites(true);
+                    Options options = new Options();
+                    SstFileWriter table = new SstFileWriter(direct, options)) {
                 table.open(probe.toString());
                 table.put(new byte[1], new byte[1]);
                 table.finish();

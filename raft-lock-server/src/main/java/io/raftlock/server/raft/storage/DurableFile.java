@@ -41,9 +41,14 @@ public final class DurableFile {
         forceName(from);
     }
 
-    /** Makes the file's entry in its directory durable. */
+    /**
+     * Makes the file's entry in its directory durable. On Windows, Java cannot open a directory to
+     * sync it, so a power failure there may undo a recent rename.
+     */
     public static void forceName(Path file) throws IOException {
-        force(file.resolveSibling("."), StandardOpenOption.READ);
+        if (!Platform.IS_WINDOWS) {
+            force(file.resolveSibling("."), StandardOpenOption.READ);
+        }
     }
 
     private static void force(Path path, OpenOption mode) throws IOException {

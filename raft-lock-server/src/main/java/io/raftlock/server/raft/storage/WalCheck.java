@@ -139,6 +139,10 @@ final class WalCheck {
     }
 
     private static ByteBuffer read(Path file) throws IOException {
+        if (Platform.IS_WINDOWS) {
+            // A mapped file could be neither truncated nor deleted until the garbage collector ran.
+            return ByteBuffer.wrap(Files.readAllBytes(file));
+        }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
         }

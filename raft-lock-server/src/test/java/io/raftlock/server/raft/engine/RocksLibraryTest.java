@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 class RocksLibraryTest {
@@ -41,6 +43,23 @@ class RocksLibraryTest {
                 Runtime.getRuntime().halt(usesTheLibrary.createIfMissing() ? 1 : STATUS);
             }
         }
+    }
+
+    @Test
+    void onlyTheCopiesOfEndedProcessesAreDeleted() throws IOException {
+        Path inUse = copyOf(ProcessHandle.current().pid());
+        Path leftOver = copyOf(Integer.MAX_VALUE);
+        Path other = Files.createDirectory(root.resolve("raft-lock-scratch-rocksdb-other"));
+        RocksLibrary.deleteLeftovers(root);
+        assertThat(leftOver).doesNotExist();
+        assertThat(inUse).isNotEmptyDirectory();
+        assertThat(other).exists();
+    }
+
+    private Path copyOf(long pid) throws IOException {
+        Path copy = Files.createDirectory(root.resolve("raft-lock-scratch-rocksdb-" + pid + "-1"));
+        Files.createFile(copy.resolve("librocksdbjni-win64.dll"));
+        return copy;
     }
 
     @Test
