@@ -142,6 +142,10 @@ public final class EmbeddedNode implements AutoCloseable {
          * Makes this node a single-node cluster, for tests and evaluation. It runs on free ports of
          * the loopback interface, with a directory that {@link EmbeddedNode#close} deletes. Members
          * and a directory that are set explicitly take precedence.
+         *
+         * <p>Unless it has other members, the node issues higher fencing tokens after each start
+         * than all earlier temporary nodes and test clusters on this machine, so a database can
+         * keep its fences between runs.
          */
         public Builder temporary() {
             isTemporary = true;
@@ -200,7 +204,7 @@ public final class EmbeddedNode implements AutoCloseable {
                 all.put(key + "client", nodes.get(i).clientAddress());
             }
             return new EmbeddedNode(
-                    HostedNode.start(all, this::failed),
+                    HostedNode.start(all, isTemporary, this::failed),
                     endpoints(nodes, all.get("node-id")),
                     temporary == null ? () -> {} : temporary::delete);
         }

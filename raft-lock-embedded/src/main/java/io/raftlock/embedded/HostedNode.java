@@ -17,15 +17,19 @@ interface HostedNode {
      * Starts a node.
      *
      * @param options by the keys of the configuration file
+     * @param isTemporary whether its tokens start above those of all earlier clusters
      * @param failed told why the node has ended by itself
      * @throws EmbeddedNodeException if it cannot start
      */
-    static HostedNode start(Map<String, String> options, BiConsumer<String, Throwable> failed) {
+    static HostedNode start(
+            Map<String, String> options,
+            boolean isTemporary,
+            BiConsumer<String, Throwable> failed) {
         try {
             Class<?> type = Libraries.LOADER.loadClass("io.raftlock.host.HostedNode");
             Object node =
-                    type.getMethod("start", Map.class, BiConsumer.class)
-                            .invoke(null, options, failed);
+                    type.getMethod("start", Map.class, boolean.class, BiConsumer.class)
+                            .invoke(null, options, isTemporary, failed);
             return (HostedNode)
                     Proxy.newProxyInstance(
                             HostedNode.class.getClassLoader(),

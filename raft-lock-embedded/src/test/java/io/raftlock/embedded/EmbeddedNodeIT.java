@@ -40,7 +40,7 @@ class EmbeddedNodeIT {
                 LockGrant grant = client.lock("a").acquire()) {
             assertThat(grant.isHeld()).isTrue();
             assertThat(node.isServing()).isTrue();
-            assertThat(node.status()).isEqualTo("n1 leads in term 1");
+            assertThat(node.status()).isEqualTo("n1 leads in term 2");
         }
         assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> !thread.isDaemon())

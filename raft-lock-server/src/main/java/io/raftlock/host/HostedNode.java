@@ -2,6 +2,7 @@ package io.raftlock.host;
 
 import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
+import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
 import io.raftlock.server.config.NodeConfig;
@@ -32,6 +33,7 @@ public final class HostedNode {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private final NodeConfig config;
+    private final boolean isTemporary;
     private final BiConsumer<String, Throwable> failed;
     private final Thread starting = daemon("raft-lock-start", this::run);
 
@@ -48,8 +50,10 @@ public final class HostedNode {
     /** Why the node has ended or is about to; empty before that. */
     private volatile String end = "";
 
-    private HostedNode(NodeConfig config, BiConsumer<String, Throwable> failed) {
+    private HostedNode(
+            NodeConfig config, boolean isTemporary, BiConsumer<String, Throwable> failed) {
         this.config = config;
+        this.isTemporary = isTemporary;
         this.failed = failed;
     }
 
@@ -58,15 +62,17 @@ public final class HostedNode {
      * program must not wait for them, since they may be started after it.
      *
      * @param options as {@link ConfigOptions} reads them
+     * @param isTemporary whether its tokens start above those of all earlier clusters
      * @param failed told what has happened, once, if the node has ended by itself
      * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do
      */
     public static HostedNode start(
-            Map<String, String> options, BiConsumer<String, Throwable> failed) throws Exception {
+            Map<String, String> options, boolean isTemporary, BiConsumer<String, Throwable> failed)
+            throws Exception {
         NodeConfig config = read(options);
         Preflight.check(config);
-        HostedNode node = new HostedNode(config, failed);
+        HostedNode node = new HostedNode(config, isTemporary, failed);
         node.start();
         return node;
     }
@@ -94,6 +100,11 @@ public final class HostedNode {
 
     private void run() {
         try {
+            if (isTemporary) {
+                try (Founder founder = Founder.open(config)) {
+                    founder.raiseTokensToClock();
+                }
+            }
             running.complete(RaftLockServer.startEmbedded(config, new Events()));
             begun.complete(null);
         } catch (NodeStartException | RuntimeException | Error failure) {

@@ -64,6 +64,7 @@ final class EmbeddedTestNode implements TestNode {
 
     private EmbeddedNode start() {
         return EmbeddedNode.builder()
+                .temporary()
                 .nodeId(ID)
                 .member(ID, raftAddress, clientAddress)
                 .dataDirectory(directory)
@@ -84,6 +85,12 @@ final class EmbeddedTestNode implements TestNode {
     public void restart() {
         node.close();
         node = start();
+    }
+
+    /** A temporary node does that when it starts. */
+    @Override
+    public void raiseTokens() {
+        restart();
     }
 
     @Override

@@ -123,7 +123,13 @@ public final class InMemoryCluster extends TestCluster {
 
         @Override
         public void restart() {
+            node.raiseTokens();
             node.restart();
+        }
+
+        @Override
+        public void raiseTokens() {
+            node.raiseTokens();
         }
 
         @Override

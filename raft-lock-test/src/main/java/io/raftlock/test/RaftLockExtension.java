@@ -4,6 +4,8 @@ import io.raftlock.client.RaftLockClient;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -13,6 +15,9 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
@@ -20,12 +25,20 @@ import java.util.stream.Stream;
  * Starts the cluster of a test class when a parameter first needs it. Tests that run in parallel
  * share it. A test that Spring runs gets the cluster of its application context instead.
  */
-final class RaftLockExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+final class RaftLockExtension
+        implements ParameterResolver,
+                BeforeAllCallback,
+                BeforeEachCallback,
+                AfterEachCallback,
+                AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(RaftLockExtension.class);
 
     /** By name, since Spring is optional. */
     private static final String SPRING_EXTENSION =
             "org.springframework.test.context.junit.jupiter.SpringExtension";
+
+    /** The tests that are running in this JVM. Guarded by itself. */
+    private static final Set<ExtensionContext> RUNNING = new HashSet<>();
 
     /** The clients that were made for one test, or for all tests of a class. */
     private static final class Clients extends ConcurrentLinkedQueue<RaftLockClient> {}
@@ -109,7 +122,44 @@ final class RaftLockExtension implements ParameterResolver, AfterEachCallback, A
     }
 
     @Override
+    public void beforeAll(ExtensionContext context) {
+        synchronized (RUNNING) {
+            raiseTokens(context);
+        }
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        synchronized (RUNNING) {
+            raiseTokens(context);
+            RUNNING.add(context);
+        }
+    }
+
+    /**
+     * A cluster that is used again after a newer one, like that of a cached application context,
+     * would issue tokens that a shared database rejects. Raising them restarts a real node, so it
+     * is not done while tests run in parallel, which cannot share fences anyway.
+     */
+    private static void raiseTokens(ExtensionContext context) {
+        if (RUNNING.isEmpty()) {
+            findCluster(owner(context)).ifPresent(TestCluster::raiseTokensIfOvertaken);
+        }
+    }
+
+    private static Optional<TestCluster> findCluster(ExtensionContext owner) {
+        Class<?> testClass = owner.getRequiredTestClass();
+        return isSpringTest(owner)
+                ? SpringClusters.find(testClass)
+                : Optional.ofNullable(store(owner).get(testClass, ClusterLease.class))
+                        .map(ClusterLease::cluster);
+    }
+
+    @Override
     public void afterEach(ExtensionContext context) {
+        synchronized (RUNNING) {
+            RUNNING.remove(context);
+        }
         // A nested test can have disturbed the cluster of an enclosing class.
         for (ExtensionContext each = context;
                 each.getTestClass().isPresent();

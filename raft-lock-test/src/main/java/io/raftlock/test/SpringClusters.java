@@ -12,6 +12,7 @@ import org.springframework.util.ClassUtils;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The clusters of tests that Spring runs: one for each application context, so that the jobs and
@@ -57,6 +58,13 @@ final class SpringClusters {
                         key, absent -> new Shared(TestCluster.start(annotation.value())));
         shared.leases++;
         return new ClusterLease(shared.cluster, () -> release(key, shared));
+    }
+
+    /** Returns the cluster of the class's application context, if it runs. */
+    static synchronized Optional<TestCluster> find(Class<?> testClass) {
+        return Optional.ofNullable(
+                        CLUSTERS.get(KEYS.computeIfAbsent(testClass, SpringClusters::key)))
+                .map(shared -> shared.cluster);
     }
 
     /** All contexts of a hierarchy share the cluster of its root. */

@@ -5,6 +5,7 @@ import io.raftlock.client.SessionState;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A cluster for tests: one real node in this process, on free ports of the loopback interface and
@@ -17,12 +18,19 @@ import java.util.List;
  * }
  * }</pre>
  *
+ * <p>After each start or restart, it issues higher fencing tokens than any earlier test cluster on
+ * this machine, so tests can share a database that keeps its fences.
+ *
  * <p>Its data is in a temporary directory, which {@link #close} deletes. Safe for use by several
  * threads.
  */
 public sealed class TestCluster implements AutoCloseable permits InMemoryCluster {
+    /** Counts how often a cluster in this JVM has raised its tokens above those of all others. */
+    private static final AtomicLong RAISES = new AtomicLong();
+
     private final TestNode node;
     private final List<RaftLockClient> clients = new ArrayList<>();
+    private long lastRaise = RAISES.incrementAndGet();
     private boolean isDisturbed;
     private boolean isClosed;
 
@@ -74,7 +82,16 @@ public sealed class TestCluster implements AutoCloseable permits InMemoryCluster
     public final synchronized void restart() {
         requireOpen();
         node.restart();
+        lastRaise = RAISES.incrementAndGet();
         isDisturbed = false;
+    }
+
+    /** Raises the tokens if another cluster has issued higher ones, unless a fault is in effect. */
+    final synchronized void raiseTokensIfOvertaken() {
+        if (lastRaise != RAISES.get() && !isDisturbed && !isClosed) {
+            node.raiseTokens();
+            lastRaise = RAISES.incrementAndGet();
+        }
     }
 
     /** Ends what a test has done to the cluster. */

@@ -8,8 +8,11 @@ interface TestNode extends AutoCloseable {
     /** Ends its service, but keeps its sessions and locks. */
     void stop();
 
-    /** Starts it again at the same address. */
+    /** Starts it again at the same address, and raises its tokens. */
     void restart();
+
+    /** Makes its next tokens higher than all that any test cluster has issued. */
+    void raiseTokens();
 
     @Override
     void close();

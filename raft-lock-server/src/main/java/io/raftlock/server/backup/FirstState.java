@@ -2,6 +2,7 @@ package io.raftlock.server.backup;
 
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Deferred;
+import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
@@ -24,6 +25,10 @@ public final class FirstState {
      * ahead of the clock, counted like this.
      */
     private static final int TOKEN_BITS_PER_SECOND = 28;
+
+    /** The rate of entries at which a log's tokens would keep pace with the clock. */
+    public static final int MAX_ENTRIES_PER_SECOND =
+            (1 << TOKEN_BITS_PER_SECOND) / LogPosition.MAX_BATCH;
 
     /** The default TTL of clients. */
     private static final long MIN_GRACE_MILLIS = 10_000;
@@ -61,6 +66,11 @@ public final class FirstState {
         long seconds = time.getEpochSecond() - YEAR_2020_SECONDS;
         long fraction = ((long) time.getNano() << TOKEN_BITS_PER_SECOND) / 1_000_000_000;
         return (seconds << TOKEN_BITS_PER_SECOND) + fraction;
+    }
+
+    /** Returns the first log index whose tokens are above {@link #tokensBefore} that time. */
+    public static long indexAt(Instant time, long epochBase) {
+        return Math.floorDiv(tokensBefore(time) - epochBase, LogPosition.MAX_BATCH) + 1;
     }
 
     /**

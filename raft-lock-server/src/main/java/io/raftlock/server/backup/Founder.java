@@ -109,6 +109,30 @@ public final class Founder implements AutoCloseable {
                 new FirstFiles(config.cluster(), self, founding.membershipText(), first));
     }
 
+    /**
+     * Prepares a temporary node to issue higher tokens than any cluster has until now. A new one
+     * gets the token base of a restored cluster, without a grace period. One that has run before
+     * keeps its state, and its log skips ahead. A member of a larger cluster is left as it is, and
+     * so are damaged data, which the start of the node reports.
+     */
+    public void raiseTokensToClock() throws NodeStartException {
+        if (config.members().size() > 1) {
+            return;
+        }
+        if (!hasData()) {
+            Optional<Path> unused =
+                    found(Snapshot.EMPTY, FirstState.tokensBefore(Instant.now()), 0);
+            return;
+        }
+        SavedState saved = read();
+        Membership members = saved.state().membership();
+        long index = FirstState.indexAt(Instant.now(), saved.state().epochBase());
+        boolean isAlone = members.all().size() == 1 && members.voter(config.nodeId()).isPresent();
+        if (isAlone && saved.damage().isEmpty() && index > saved.lastIndex()) {
+            directory.skipTo(index, saved, member(config.self()));
+        }
+    }
+
     private Membership membership(String disk) {
         List<MembershipStep> others = new ArrayList<>();
         for (ServerConfig.Member member : config.members()) {

@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The log of a cluster with one member, which keeps the state and no entries. One thread changes
@@ -35,6 +36,7 @@ public final class MemoryLog implements ReplicatedLog {
     private final Executor thread;
     private final LongSupplier nanoClock;
     private final String address;
+    private final LongUnaryOperator nextIndex;
     private final Queue<Proposal> waiting = new ArrayDeque<>();
 
     /** Changed and read with its own monitor held. */
@@ -52,6 +54,15 @@ public final class MemoryLog implements ReplicatedLog {
      * @param address of the only member
      */
     public MemoryLog(Executor thread, LongSupplier nanoClock, String address) {
+        this(thread, nanoClock, address, last -> last + 1);
+    }
+
+    /**
+     * @param nextIndex returns the index of the next entry, given that of the last
+     */
+    MemoryLog(
+            Executor thread, LongSupplier nanoClock, String address, LongUnaryOperator nextIndex) {
+        this.nextIndex = nextIndex;
         this.thread = thread;
         this.nanoClock = nanoClock;
         this.address = address;
@@ -141,7 +152,7 @@ public final class MemoryLog implements ReplicatedLog {
     private Applied applyToState(Command command) {
         Entry entry = new Entry(stamps.getAsLong(), List.of(command));
         synchronized (state) {
-            return state.apply(state.appliedIndex() + 1, entry);
+            return state.apply(nextIndex.applyAsLong(state.appliedIndex()), entry);
         }
     }
 

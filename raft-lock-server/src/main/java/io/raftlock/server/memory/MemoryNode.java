@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,6 +44,7 @@ public final class MemoryNode implements AutoCloseable {
     private final NodeClock clock = new NodeClock(System::nanoTime);
     private final TickLoop loop =
             new TickLoop(failure -> LOG.error("the node in memory has failed", failure));
+    private final ClockedIndexes indexes = new ClockedIndexes(Instant::now, System::nanoTime);
     private final String address;
     private final MemoryLog log;
 
@@ -53,7 +55,7 @@ public final class MemoryNode implements AutoCloseable {
      */
     public MemoryNode() throws IOException {
         address = "127.0.0.1:" + bind(listener);
-        log = new MemoryLog(loop, clock::nanos, address);
+        log = new MemoryLog(loop, clock::nanos, address, indexes);
         MemoryFacts facts = new MemoryFacts(address, log);
         LockService service =
                 new LockService(facts, facts, log, clock, loop, StateLimit.ofSharedHeap());
@@ -92,6 +94,14 @@ public final class MemoryNode implements AutoCloseable {
     /** Serves clients again. Sessions and locks are still there, and a delay ends. */
     public void restart() {
         run(log::lead);
+    }
+
+    /**
+     * Makes the next tokens higher than all that any cluster has issued until now, as they are
+     * after the start.
+     */
+    public void raiseTokens() {
+        run(indexes::skipToClock);
     }
 
     /** Each change that a client asks for takes effect that much later, until a restart. */

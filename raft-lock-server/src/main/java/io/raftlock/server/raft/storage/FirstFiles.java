@@ -1,20 +1,12 @@
 package io.raftlock.server.raft.storage;
 
-import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_META_FILE;
-import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PREFIX;
-
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -39,25 +31,8 @@ public record FirstFiles(String cluster, Member voter, String membership, Snapsh
             VoteFile.create(
                     directory.meta().resolve(VoteStorage.FILE),
                     new VoteFile.Vote(TERM, PeerId.emptyPeer().toString()));
-            Path snapshot = directory.snapshot().resolve(JRAFT_SNAPSHOT_PREFIX + INDEX);
-            Files.createDirectories(snapshot);
-            SnapshotFile.write(state, snapshot.resolve(SnapshotFile.NAME));
-            writeMeta(snapshot);
-        }
-    }
-
-    private void writeMeta(Path snapshot) throws IOException {
-        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-        table.setMeta(
-                SnapshotMeta.newBuilder()
-                        .setLastIncludedIndex(INDEX)
-                        .setLastIncludedTerm(TERM)
-                        .addPeers(voter.peer().toString())
-                        .build());
-        table.addFile(SnapshotFile.NAME, LocalFileMeta.getDefaultInstance());
-        Path file = snapshot.resolve(JRAFT_SNAPSHOT_META_FILE);
-        if (!table.saveToFile(file.toString())) {
-            throw new IOException("the engine did not write " + file);
+            SnapshotDirectory snapshot = new SnapshotDirectory(state, INDEX, TERM, voter);
+            snapshot.write(directory.snapshot().resolve(snapshot.name()));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server.raft.storage;
 
 import io.raftlock.server.format.FutureFormatException;
+import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 
 import java.io.IOException;
@@ -129,6 +130,24 @@ public final class OfflineDirectory implements AutoCloseable {
             user.takeData(draft);
             mover.move(draft, root.resolve(REPLACEMENT));
             return finish();
+        } catch (IOException failure) {
+            throw DataDirectory.unusable(root, failure);
+        }
+    }
+
+    /**
+     * Makes the log continue after a higher index, by saving its state as a snapshot there. Only
+     * for a cluster of one member, where every entry on disk is committed.
+     *
+     * @param saved what {@link #read} has returned
+     */
+    public void skipTo(long index, SavedState saved, Member voter) throws NodeStartException {
+        SnapshotDirectory snapshot =
+                new SnapshotDirectory(saved.state(), index, saved.lastTerm(), voter);
+        Path draft = root.resolve(DRAFT);
+        try {
+            snapshot.write(draft);
+            mover.move(draft, root.resolve("snapshot").resolve(snapshot.name()));
         } catch (IOException failure) {
             throw DataDirectory.unusable(root, failure);
         }
