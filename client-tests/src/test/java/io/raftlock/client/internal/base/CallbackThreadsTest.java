@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,29 @@ class CallbackThreadsTest {
     @AfterEach
     void stop() {
         threads.shutDown();
+    }
+
+    @Test
+    void theSpareThreadRunsCallbacksWhenNoThreadCanStart() throws Exception {
+        CallbackThreads exhausted =
+                new CallbackThreads(
+                        task -> {
+                            throw new OutOfMemoryError("unable to create native thread");
+                        },
+                        LossWatcher.SHARED::runOnSpareThread);
+        LossWatcher.Watch client =
+                () -> {
+                    exhausted.resume();
+                    return Long.MAX_VALUE;
+                };
+        LossWatcher.SHARED.add(client);
+        try {
+            CompletableFuture<String> ranOn = new CompletableFuture<>();
+            exhausted.execute(() -> ranOn.complete(Thread.currentThread().getName()));
+            assertThat(ranOn.get(Patience.SECONDS, TimeUnit.SECONDS)).isEqualTo("raft-lock-spare");
+        } finally {
+            LossWatcher.SHARED.remove(client);
+        }
     }
 
     @Test

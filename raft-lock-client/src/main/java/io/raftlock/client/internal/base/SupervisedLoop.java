@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * updated. For use by any thread, like any {@link Loop}.
  *
  * <p>A failure ends the current {@link Generation} without allocating anything. The restart needs
- * memory, so it is tried again until it succeeds. No other task runs before that.
+ * memory, so it is tried again until it succeeds. No other task runs before that, and each attempt
+ * fails the open calls, so that none waits for a client that cannot restart.
  */
 public final class SupervisedLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
@@ -28,6 +29,9 @@ public final class SupervisedLoop implements Loop {
     private volatile Generation current = new Generation();
     private volatile Runnable restart = () -> {};
     private volatile boolean isShutDown;
+
+    /** Whether the last restart failed. Owned by the loop. */
+    private boolean isStuck;
 
     /** The client's life between two failures. Its timers, connections and leases end with it. */
     public final class Generation {
@@ -161,16 +165,40 @@ public final class SupervisedLoop implements Loop {
             // Calls from now on, such as those of woken callers, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaited.all();
             current = new Generation();
-            restart.run();
+            Throwable obstacle = tryRestart(cause);
             calls.forEach(call -> call.fail(cause));
-            if (!(isShutDown && cause instanceof RejectedExecutionException)) {
-                LOG.warn(
-                        "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
-                        cause);
-            }
+            report(cause, obstacle);
         } catch (Throwable again) {
             current.end(cause);
         }
+    }
+
+    /** Returns what kept the client from restarting, or null. */
+    private @Nullable Throwable tryRestart(Throwable cause) {
+        try {
+            restart.run();
+            return null;
+        } catch (Throwable obstacle) {
+            current.end(cause);
+            return obstacle;
+        }
+    }
+
+    private void report(Throwable cause, @Nullable Throwable obstacle) {
+        if (isShutDown && cause instanceof RejectedExecutionException) {
+            return;
+        }
+        if (obstacle == null) {
+            LOG.warn(
+                    "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
+                    cause);
+        } else if (!isStuck) {
+            LOG.warn(
+                    "the client failed internally ({}) and cannot restart; its locks are lost and its calls fail. If this persists, restart the application",
+                    cause.toString(),
+                    obstacle);
+        }
+        isStuck = obstacle != null;
     }
 
     @Override
