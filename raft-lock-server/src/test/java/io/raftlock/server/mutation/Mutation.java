@@ -184,7 +184,7 @@ public enum Mutation {
             "router.keeper().describe(call)"),
     A_SPARE_TOKEN_IS_USED_TWICE("client/internal/hold/SpareTokens", "next++", "next"),
     A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN(
-            "client/internal/session/ClientSession",
+            "client/internal/session/SessionUpdates",
             "call.recalledEarly(new AcquireCall.EarlyRecall(recall, sinceNanos));",
             ""),
 

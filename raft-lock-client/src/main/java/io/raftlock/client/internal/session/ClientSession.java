@@ -4,7 +4,6 @@ import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
-import io.raftlock.client.internal.bridge.Descriptions;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.Lender;
@@ -44,6 +43,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private final SessionHolds holds;
     private final SessionAcquires acquires;
     private final SessionAnswers answers;
+    private final SessionUpdates updates;
     private final AsyncReleases asyncReleases;
     private volatile @Nullable Opened opened;
     private volatile @Nullable LossReason ended;
@@ -103,6 +103,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         this.acquires =
                 new SessionAcquires(this, loop, sender, holds, asyncReleases, context.callbacks());
         this.answers = new SessionAnswers(this, sender, holds, acquires, keeper);
+        this.updates = new SessionUpdates(this, loop, holds, acquires, keeper);
     }
 
     InternalLimits limits() {
@@ -321,71 +322,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    void keptAlive(Response.KeptAlive answer, long sentNanos) {
-        if (ended != null) {
-            return;
-        }
-        holds.sampleClock(answer.clockMillis(), sentNanos);
-        // First, so that no thread sees these holds with a longer lease.
-        answer.gone().forEach(holds::gone);
-        answer.recalled().forEach(recall -> recalled(recall, sentNanos));
-        confirm(sentNanos);
-        for (Response.Grant grant : answer.grants()) {
-            granted(grant);
-        }
-        answer.gone().forEach(acquires::vanished);
+    SessionUpdates updates() {
+        return updates;
     }
 
     void warnOfAbandoned() {
         holds.warnOfAbandoned();
-    }
-
-    /** Handles a message that is not an answer. */
-    void pushed(Response response) {
-        if (response instanceof Response.Granted granted) {
-            holds.checkClock(granted.clockMillis());
-            granted(granted.grant());
-        } else if (response instanceof Response.Recall recall) {
-            recalled(recall, loop.nanoTime());
-        } else if (response instanceof Response.WaitRefused refused) {
-            waitRefused(refused);
-        } else if (response instanceof Response.HoldEnded over) {
-            holdEnded(over.number(), Descriptions.lossReason(over.reason()));
-        } else if (response instanceof Response.SessionEnded over
-                && id().filter(over.session()::equals).isPresent()) {
-            keeper.lost(this, Descriptions.lossReason(over.reason()), "");
-        }
-    }
-
-    /** Handles a grant that is not an answer. One that is known already changes nothing. */
-    private void granted(Response.Grant grant) {
-        AcquireCall call = acquires.find(grant.number());
-        if (ended != null || call == null) {
-            return;
-        }
-        if (isLeaseLive(loop.nanoTime())) {
-            acquires.granted(call, grant);
-        } else {
-            keeper.lost(this, LossReason.LEASE_RAN_OUT, "");
-        }
-    }
-
-    /** The cluster has ended a wait. This may overtake the answer that it was queued. */
-    private void waitRefused(Response.WaitRefused refused) {
-        AcquireCall call = acquires.find(refused.number());
-        if (call != null) {
-            acquires.refused(call, refused.why());
-        }
-    }
-
-    /** See {@link SessionHolds#recalled}. The recall may have overtaken its grant. */
-    private void recalled(Response.Recall recall, long sinceNanos) {
-        AcquireCall call = acquires.find(recall.number());
-        if (call == null) {
-            holds.recalled(recall, sinceNanos);
-        } else {
-            call.recalledEarly(new AcquireCall.EarlyRecall(recall, sinceNanos));
-        }
     }
 
     @Override

@@ -9,8 +9,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -91,30 +89,39 @@ final class KeepAlives {
 
     /** Sends a keep-alive now, if the session is attached to a connection. */
     void send(ClientSession session) {
-        ask(session, session.nextPending(), any -> {});
+        ask(session, session.nextPending(), kept -> warnIfNeeded(session));
     }
 
     /** Asks about everything whose push may have been lost with the last connection. */
     void catchUp(ClientSession session) {
         List<List<Long>> pages = session.limits().pages(session.allPending());
-        ask(session, pages.get(0), kept -> checkHolds(session, kept));
-        pages.stream().skip(1).forEach(page -> ask(session, page, null));
+        ask(
+                session,
+                pages.get(0),
+                kept -> {
+                    warnIfNeeded(session);
+                    checkHolds(session, kept);
+                });
+        askAll(session, pages.subList(1, pages.size()));
     }
 
     /** The cluster repeats only its latest forced releases, so there may have been more. */
     private void checkHolds(ClientSession session, Response.KeptAlive kept) {
         if (kept.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
-            session.limits().pages(session.heldNumbers()).forEach(page -> ask(session, page, null));
+            askAll(session, session.limits().pages(session.heldNumbers()));
         }
     }
 
-    /**
-     * @param next handles the response further; null for the later pages of one question
-     */
-    private void ask(
-            ClientSession session,
-            List<Long> numbers,
-            @Nullable Consumer<Response.KeptAlive> next) {
+    private void warnIfNeeded(ClientSession session) {
+        session.warnOfAbandoned();
+        session.id().ifPresent(id -> longWaits.check(id, session.waitingCalls()));
+    }
+
+    private void askAll(ClientSession session, List<List<Long>> pages) {
+        pages.forEach(page -> ask(session, page, kept -> {}));
+    }
+
+    private void ask(ClientSession session, List<Long> numbers, Consumer<Response.KeptAlive> then) {
         SessionId id = session.id().orElse(null);
         if (id == null || !session.isAttached()) {
             return;
@@ -123,17 +130,15 @@ final class KeepAlives {
                 new Request.KeepAlive(id, numbers),
                 (response, sent) -> {
                     answered(session, response, sent);
-                    if (next != null && response instanceof Response.KeptAlive kept) {
-                        session.warnOfAbandoned();
-                        longWaits.check(id, session.waitingCalls());
-                        next.accept(kept);
+                    if (response instanceof Response.KeptAlive kept) {
+                        then.accept(kept);
                     }
                 });
     }
 
     private void answered(ClientSession session, Response response, long sentNanos) {
         if (response instanceof Response.KeptAlive kept) {
-            session.keptAlive(kept, sentNanos);
+            session.updates().keptAlive(kept, sentNanos);
         } else if (response instanceof Response.Refused refused
                 && refused.code() == ErrorCode.SESSION_EXPIRED) {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());

@@ -377,7 +377,7 @@ public final class SessionKeeper
         if (current == null) {
             return;
         }
-        current.pushed(response);
+        current.updates().pushed(response);
         if (response instanceof Response.Recall recall && recall.graceMillis() > 0) {
             // The push may have been long on its way: the answer tells what is left.
             keepAlives.send(current);

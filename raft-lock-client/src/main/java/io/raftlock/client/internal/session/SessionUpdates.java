@@ -1,0 +1,95 @@
+package io.raftlock.client.internal.session;
+
+import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.bridge.Descriptions;
+import io.raftlock.client.internal.request.AcquireCall;
+import io.raftlock.protocol.Response;
+
+/**
+ * Applies the grants, recalls and losses that the leader pushes to a session, or repeats in
+ * response to a keep-alive. Owned by the loop.
+ */
+final class SessionUpdates {
+    private final ClientSession session;
+    private final Loop loop;
+    private final SessionHolds holds;
+    private final SessionAcquires acquires;
+    private final ClientSession.Keeper keeper;
+
+    SessionUpdates(
+            ClientSession session,
+            Loop loop,
+            SessionHolds holds,
+            SessionAcquires acquires,
+            ClientSession.Keeper keeper) {
+        this.session = session;
+        this.loop = loop;
+        this.holds = holds;
+        this.acquires = acquires;
+        this.keeper = keeper;
+    }
+
+    void keptAlive(Response.KeptAlive response, long sentNanos) {
+        if (session.ended() != null) {
+            return;
+        }
+        holds.sampleClock(response.clockMillis(), sentNanos);
+        // First, so that no thread sees these holds with a longer lease.
+        response.gone().forEach(holds::gone);
+        response.recalled().forEach(recall -> recalled(recall, sentNanos));
+        session.confirm(sentNanos);
+        for (Response.Grant grant : response.grants()) {
+            granted(grant);
+        }
+        response.gone().forEach(acquires::vanished);
+    }
+
+    /** Handles a message that is not a response. */
+    void pushed(Response response) {
+        if (response instanceof Response.Granted granted) {
+            holds.checkClock(granted.clockMillis());
+            granted(granted.grant());
+        } else if (response instanceof Response.Recall recall) {
+            recalled(recall, loop.nanoTime());
+        } else if (response instanceof Response.WaitRefused refused) {
+            waitRefused(refused);
+        } else if (response instanceof Response.HoldEnded over) {
+            session.holdEnded(over.number(), Descriptions.lossReason(over.reason()));
+        } else if (response instanceof Response.SessionEnded over
+                && session.id().filter(over.session()::equals).isPresent()) {
+            keeper.lost(session, Descriptions.lossReason(over.reason()), "");
+        }
+    }
+
+    /** Handles a grant that is not a response. One that is known already changes nothing. */
+    private void granted(Response.Grant grant) {
+        AcquireCall call = acquires.find(grant.number());
+        if (session.ended() != null || call == null) {
+            return;
+        }
+        if (session.isLeaseLive(loop.nanoTime())) {
+            acquires.granted(call, grant);
+        } else {
+            keeper.lost(session, LossReason.LEASE_RAN_OUT, "");
+        }
+    }
+
+    /** The cluster has ended a wait. This may overtake the response that it was queued. */
+    private void waitRefused(Response.WaitRefused refused) {
+        AcquireCall call = acquires.find(refused.number());
+        if (call != null) {
+            acquires.refused(call, refused.why());
+        }
+    }
+
+    /** See {@link SessionHolds#recalled}. The recall may have overtaken its grant. */
+    private void recalled(Response.Recall recall, long sinceNanos) {
+        AcquireCall call = acquires.find(recall.number());
+        if (call == null) {
+            holds.recalled(recall, sinceNanos);
+        } else {
+            call.recalledEarly(new AcquireCall.EarlyRecall(recall, sinceNanos));
+        }
+    }
+}
