@@ -156,6 +156,10 @@ final class Claims {
         return lock == null ? null : lock.firstExpired(clockMillis);
     }
 
+    SetRounds rounds() {
+        return rounds;
+    }
+
     void endReservation(LogPosition at, Grant reservation) {
         passOn(at, reservation.claim());
     }

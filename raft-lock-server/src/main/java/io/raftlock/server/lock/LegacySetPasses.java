@@ -1,21 +1,80 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.server.lock.WaitWalk.Scope;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
-/** Bounds how often a waiting set is passed in format 6. Kept so that old logs replay unchanged. */
+/** The rules for passing a set in format 6, kept so that old logs replay unchanged. */
 final class LegacySetPasses {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 3_600_000;
 
     private final Locks locks;
+    private final Sessions sessions;
+    private final Claims claims;
+    private final SetQueues queues;
+    private final LongConsumer reviewBy;
 
-    LegacySetPasses(Locks locks) {
+    /**
+     * @param reviewBy is given the time on the cluster clock at which a pause ends
+     */
+    LegacySetPasses(
+            Locks locks,
+            Sessions sessions,
+            Claims claims,
+            SetQueues queues,
+            LongConsumer reviewBy) {
         this.locks = locks;
+        this.sessions = sessions;
+        this.claims = claims;
+        this.queues = queues;
+        this.reviewBy = reviewBy;
+    }
+
+    void review(LogPosition at, Claim from, WorkBudget.Search search) {
+        List<Claim> passing = new ArrayList<>();
+        Predicate<Claim> doesPass = wait -> passes(at, wait, search) && passing.add(wait);
+        while (search.step()
+                && queues.isWaiting(from)
+                && new WaitWalk(sessions, locks, search, Scope.SESSION)
+                        .finds(from, doesPass, hold -> false)) {
+            claims.grantOutOfTurn(at, passing.remove(0));
+        }
+    }
+
+    boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
+        if (sessions.get(claim.session()).holdCount() == 0) {
+            return false;
+        }
+        Set<Claim> sets = queues.setsAhead(claim, search);
+        List<SetPass> counted = new ArrayList<>();
+        for (Claim set : sets) {
+            SetPass pass = afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
+            // An owner that is blocked for good cannot let go, so refusing it would not help the
+            // set.
+            boolean isExact = pass == null;
+            if ((isExact && !claim.isUntimed())
+                    || !queues.waitsFor(
+                            set, claim, search, isExact ? Scope.OWNER : Scope.SESSION)) {
+                if (isExact) {
+                    reviewBy.accept(nextRoundMillis(set));
+                }
+                return false;
+            }
+            if (pass != null) {
+                counted.add(pass);
+            }
+        }
+        counted.forEach(locks.passes()::put);
+        return !sets.isEmpty();
     }
 
     /**
@@ -28,7 +87,7 @@ final class LegacySetPasses {
      *
      * @param token that the passing claim would get
      */
-    @Nullable SetPass afterPass(Claim set, Claim passing, long token, long clockMillis) {
+    private @Nullable SetPass afterPass(Claim set, Claim passing, long token, long clockMillis) {
         SetPass before = locks.passes().of(set);
         int wanted = SetPasses.bits(set, passing);
         long roundToken = before == null ? token : before.roundToken();
@@ -48,7 +107,7 @@ final class LegacySetPasses {
     }
 
     /** Returns when a set that may not be passed now can begin another round. */
-    long nextRoundMillis(Claim set) {
+    private long nextRoundMillis(Claim set) {
         SetPass pass = Objects.requireNonNull(locks.passes().of(set));
         return pass.lastPassMillis() + pass.pauseMillis();
     }

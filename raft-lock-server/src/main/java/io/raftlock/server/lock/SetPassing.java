@@ -8,9 +8,6 @@ import io.raftlock.server.lock.WaitWalk.Scope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * Lets a claim pass the sets that wait for its own holder. Owned by the state machine.
@@ -36,6 +33,7 @@ final class SetPassing {
     private final WorkBudget budget;
     private final Rules rules;
     private final SetRounds rounds;
+    private final SetQueues queues;
     private final LegacySetPasses legacy;
     private long reviewMillis;
     private String reviewedUpTo;
@@ -48,8 +46,9 @@ final class SetPassing {
             Rules rules,
             Deferred saved) {
         this.rules = rules;
-        rounds = new SetRounds(sessions, locks);
-        legacy = new LegacySetPasses(locks);
+        rounds = claims.rounds();
+        queues = new SetQueues(sessions, locks);
+        legacy = new LegacySetPasses(locks, sessions, claims, queues, this::reviewBy);
         this.sessions = sessions;
         this.locks = locks;
         this.claims = claims;
@@ -118,11 +117,11 @@ final class SetPassing {
 
     private void review(LogPosition at, Claim from, WorkBudget.Search search) {
         if (!rules.passesSetsByCaller()) {
-            reviewInFormat6(at, from, search);
+            legacy.review(at, from, search);
             return;
         }
         boolean hasGranted = true;
-        while (hasGranted && search.step() && isWaiting(from)) {
+        while (hasGranted && search.step() && queues.isWaiting(from)) {
             hasGranted = false;
             for (Claim wait : candidates(at, from, search)) {
                 if (passes(at, wait, search)) {
@@ -146,7 +145,7 @@ final class SetPassing {
                         .finds(
                                 from,
                                 wait -> {
-                                    if (!setsAhead(wait, search).isEmpty()) {
+                                    if (!queues.setsAhead(wait, search).isEmpty()) {
                                         found.add(wait);
                                     }
                                     return !found.isEmpty() && search.stepsLeft() <= stepsForPasses;
@@ -162,34 +161,18 @@ final class SetPassing {
         return found;
     }
 
-    private void reviewInFormat6(LogPosition at, Claim from, WorkBudget.Search search) {
-        List<Claim> passing = new ArrayList<>();
-        Predicate<Claim> doesPass = wait -> passes(at, wait, search) && passing.add(wait);
-        while (search.step()
-                && isWaiting(from)
-                && new WaitWalk(sessions, locks, search, Scope.SESSION)
-                        .finds(from, doesPass, hold -> false)) {
-            claims.grantOutOfTurn(at, passing.remove(0));
-        }
-    }
-
-    private boolean isWaiting(Claim claim) {
-        Session session = sessions.find(claim.session());
-        return session != null && session.isWaiting(claim.number());
-    }
-
     /** Decides whether the claim passes, and records it with the sets if it does. */
     private boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (!rules.passesSetsByCaller()) {
-            return passesInFormat6(at, claim, search);
+            return legacy.passes(at, claim, search);
         }
         Session session = sessions.get(claim.session());
         if (session.holdCount() == 0 && !session.isOfRedisPort()) {
             return false;
         }
         List<SetPass> passed = new ArrayList<>();
-        for (Claim set : setsAhead(claim, search)) {
-            if (!waitsFor(set, claim, search, Scope.CLIENT)) {
+        for (Claim set : queues.setsAhead(claim, search)) {
+            if (!queues.waitsFor(set, claim, search, Scope.CLIENT)) {
                 return false;
             }
             SetPass pass =
@@ -200,9 +183,9 @@ final class SetPassing {
                             claims.clockMillis(),
                             () ->
                                     session.isOfAnyHolder(claim)
-                                            && waitsFor(set, claim, search, Scope.CALLER));
+                                            && queues.waitsFor(set, claim, search, Scope.CALLER));
             if (pass == null) {
-                reviewMillis = Math.min(reviewMillis, rounds.pause(set, claims.clockMillis()));
+                reviewBy(rounds.pause(set, claims.clockMillis()));
                 return false;
             }
             passed.add(pass);
@@ -211,55 +194,8 @@ final class SetPassing {
         return !passed.isEmpty();
     }
 
-    private boolean passesInFormat6(LogPosition at, Claim claim, WorkBudget.Search search) {
-        if (sessions.get(claim.session()).holdCount() == 0) {
-            return false;
-        }
-        Set<Claim> sets = setsAhead(claim, search);
-        List<SetPass> counted = new ArrayList<>();
-        for (Claim set : sets) {
-            SetPass pass = legacy.afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
-            // An owner that is blocked for good cannot let go, so refusing it would not help the
-            // set.
-            boolean isExact = pass == null;
-            if ((isExact && !claim.isUntimed())
-                    || !waitsFor(set, claim, search, isExact ? Scope.OWNER : Scope.SESSION)) {
-                if (isExact) {
-                    reviewMillis = Math.min(reviewMillis, legacy.nextRoundMillis(set));
-                }
-                return false;
-            }
-            if (pass != null) {
-                counted.add(pass);
-            }
-        }
-        counted.forEach(passes::put);
-        return !sets.isEmpty();
-    }
-
-    /**
-     * Returns the sets that are first for the claim's locks; none if anything else is in its way.
-     */
-    private Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
-        Set<Claim> sets = new TreeSet<>(Claim.ORDER);
-        for (LockName name : claim.names()) {
-            Lock lock = locks.find(name);
-            Claim head = lock == null ? null : lock.head();
-            if (!search.step() || (lock != null && !lock.isFree())) {
-                return Set.of();
-            }
-            if (head != null && !head.equals(claim)) {
-                if (!head.lock().isSet()) {
-                    return Set.of();
-                }
-                sets.add(head);
-            }
-        }
-        return sets;
-    }
-
-    private boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, Scope scope) {
-        return new WaitWalk(sessions, locks, search, scope).waitsFor(set, claim);
+    private void reviewBy(long clockMillis) {
+        reviewMillis = Math.min(reviewMillis, clockMillis);
     }
 
     Deferred snapshot(List<LockName> admissions) {

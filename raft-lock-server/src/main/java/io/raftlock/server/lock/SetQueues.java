@@ -1,0 +1,48 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.LockName;
+import io.raftlock.server.lock.WaitWalk.Scope;
+
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the sets that keep a claim from its locks, and whom those sets wait for. */
+final class SetQueues {
+    private final Sessions sessions;
+    private final Locks locks;
+
+    SetQueues(Sessions sessions, Locks locks) {
+        this.sessions = sessions;
+        this.locks = locks;
+    }
+
+    boolean isWaiting(Claim claim) {
+        Session session = sessions.find(claim.session());
+        return session != null && session.isWaiting(claim.number());
+    }
+
+    /**
+     * Returns the sets that are first for the claim's locks; none if anything else is in its way.
+     */
+    Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
+        Set<Claim> sets = new TreeSet<>(Claim.ORDER);
+        for (LockName name : claim.names()) {
+            Lock lock = locks.find(name);
+            Claim head = lock == null ? null : lock.head();
+            if (!search.step() || (lock != null && !lock.isFree())) {
+                return Set.of();
+            }
+            if (head != null && !head.equals(claim)) {
+                if (!head.lock().isSet()) {
+                    return Set.of();
+                }
+                sets.add(head);
+            }
+        }
+        return sets;
+    }
+
+    boolean waitsFor(Claim set, Claim claim, WorkBudget.Search search, Scope scope) {
+        return new WaitWalk(sessions, locks, search, scope).waitsFor(set, claim);
+    }
+}
