@@ -24,7 +24,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         customSynopsis = "bench-against COMMIT [OPTIONS]",
         description = {
-            "Compares this build with that of a commit, each with its own nodes and client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and get the same loads in pairs of turns."
+            "Compares this build with that of a commit, each with its own nodes and client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and get the same loads in pairs of turns. Each load begins with half as many pairs again, which are not counted."
         })
 public final class BaselineCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
@@ -116,8 +116,22 @@ public final class BaselineCommand implements Callable<Integer> {
                         CLIENTS));
     }
 
+    /**
+     * Runs pairs that are not counted. The build that was heated first has had longer to compile,
+     * and each new load makes both compile again.
+     */
+    private void settle(Cell cell, List<SystemUnderLoad> builds) throws IOException {
+        System.out.printf("  %s, warming up both builds%n", cell);
+        for (int pair = 0; pair < turns.repeats() / 2; pair++) {
+            for (SystemUnderLoad build : builds) {
+                build.measure(PeerSystem.RAFT_LOCK, cell);
+            }
+        }
+    }
+
     /** Each build is first in every other pair. */
     private List<String> compare(Cell cell, List<SystemUnderLoad> builds) throws IOException {
+        settle(cell, builds);
         Series baseline = new Series();
         Series current = new Series();
         for (int pair = 0; pair < turns.repeats(); pair++) {
