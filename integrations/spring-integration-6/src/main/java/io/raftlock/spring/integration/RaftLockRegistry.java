@@ -5,9 +5,11 @@ import io.raftlock.client.RaftLockClient;
 
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.integration.util.CheckedCallable;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A lock registry whose locks are shared by all applications that use the same raft-lock cluster:
@@ -96,6 +98,34 @@ public final class RaftLockRegistry implements ExpirableLockRegistry, RenewableL
     @Override
     public void renewLock(Object lockKey) {
         exceptions.renew(() -> lock(lockKey).extend(NO_END));
+    }
+
+    /**
+     * Calls a task under the lock. If the task and the unlock both fail, the exception of the
+     * unlock is thrown, with that of the task as a suppressed exception.
+     */
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> task)
+            throws E, InterruptedException {
+        TaskFailure failure = new TaskFailure();
+        try {
+            return ExpirableLockRegistry.super.executeLocked(lockKey, failure.watch(task));
+        } catch (RuntimeException thrown) {
+            throw failure.addTo(thrown);
+        }
+    }
+
+    /** As {@link #executeLocked(Object, CheckedCallable)}, with a limit on the wait. */
+    @Override
+    public <T, E extends Throwable> T executeLocked(
+            Object lockKey, Duration longest, CheckedCallable<T, E> task)
+            throws E, InterruptedException, TimeoutException {
+        TaskFailure failure = new TaskFailure();
+        try {
+            return ExpirableLockRegistry.super.executeLocked(lockKey, longest, failure.watch(task));
+        } catch (RuntimeException thrown) {
+            throw failure.addTo(thrown);
+        }
     }
 
     /** Does nothing, because unused locks occupy no memory. */

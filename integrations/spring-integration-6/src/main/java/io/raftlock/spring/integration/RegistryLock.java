@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** A lock of the client as Spring Integration sees it. */
 final class RegistryLock implements DistributedLock {
@@ -116,6 +118,29 @@ final class RegistryLock implements DistributedLock {
     public CompletableFuture<Optional<LockGrant>> tryAcquireAsync(
             Duration longest, AcquireOptions options) {
         return lock.tryAcquireAsync(longest, options);
+    }
+
+    // The default methods would not keep the caller's trace context.
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return lock.runAsync(body);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return lock.runAsync(options, body);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration longest,
+            AcquireOptions options,
+            Function<? super LockGrant, ? extends CompletionStage<T>> body) {
+        return lock.runAsync(longest, options, body);
     }
 
     @Override

@@ -5,9 +5,12 @@ import io.raftlock.client.RaftLockClient;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A lock registry whose locks are shared by all applications that use the same raft-lock cluster:
@@ -107,6 +110,57 @@ public final class RaftLockRegistry
     @Override
     public void renewLock(Object lockKey, Duration ttl) {
         exceptions.renew(() -> lock(lockKey).extend(ttl));
+    }
+
+    /**
+     * Calls a task under the lock. If the task and the unlock both fail, the exception of the
+     * unlock is thrown, with that of the task as a suppressed exception.
+     */
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> task)
+            throws E, InterruptedException {
+        TaskFailure failure = new TaskFailure();
+        try {
+            return ExpirableLockRegistry.super.executeLocked(lockKey, failure.watch(task));
+        } catch (RuntimeException thrown) {
+            throw failure.addTo(thrown);
+        }
+    }
+
+    /** As {@link #executeLocked(Object, CheckedCallable)}, with a limit on the wait. */
+    @Override
+    public <T, E extends Throwable> T executeLocked(
+            Object lockKey, Duration longest, CheckedCallable<T, E> task)
+            throws E, InterruptedException, TimeoutException {
+        TaskFailure failure = new TaskFailure();
+        try {
+            return ExpirableLockRegistry.super.executeLocked(lockKey, longest, failure.watch(task));
+        } catch (RuntimeException thrown) {
+            throw failure.addTo(thrown);
+        }
+    }
+
+    /** As {@link #executeLocked(Object, CheckedCallable)}, for a task without a result. */
+    @Override
+    public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task)
+            throws E, InterruptedException {
+        boolean unused = executeLocked(lockKey, asCallable(task));
+    }
+
+    /** As {@link #executeLocked(Object, CheckedRunnable)}, with a limit on the wait. */
+    @Override
+    public <E extends Throwable> void executeLocked(
+            Object lockKey, Duration longest, CheckedRunnable<E> task)
+            throws E, InterruptedException, TimeoutException {
+        boolean unused = executeLocked(lockKey, longest, asCallable(task));
+    }
+
+    private static <E extends Throwable> CheckedCallable<Boolean, E> asCallable(
+            CheckedRunnable<E> task) {
+        return () -> {
+            task.run();
+            return true;
+        };
     }
 
     /** Does nothing, because unused locks occupy no memory. */
