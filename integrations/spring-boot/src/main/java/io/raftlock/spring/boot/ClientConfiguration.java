@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.raftlock.client.RaftLockClient;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -11,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -18,6 +20,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** The client and the support for {@link Locked}, unless the starter is turned off. */
@@ -28,13 +31,21 @@ import org.springframework.core.env.Environment;
 class ClientConfiguration {
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static UnknownProperties raftLockUnknownProperties(ConfigurableEnvironment environment) {
+        return new UnknownProperties(environment);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     RaftLockClient raftLockClient(
             RaftLockProperties properties,
             Environment environment,
+            ObjectProvider<SslBundles> bundles,
             ObjectProvider<RaftLockClientBuilderCustomizer> customizers) {
         RaftLockClient.Builder builder = RaftLockClient.builder();
-        properties.applyTo(builder, environment.getProperty("spring.application.name", ""));
+        properties.applyTo(
+                builder, environment.getProperty("spring.application.name", ""), bundles);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         try {
             return builder.build();
@@ -73,6 +84,18 @@ class ClientConfiguration {
         @Order(Ordered.HIGHEST_PRECEDENCE)
         RaftLockClientBuilderCustomizer raftLockMetrics(ObjectProvider<MeterRegistry> registry) {
             return builder -> registry.ifUnique(builder::meterRegistry);
+        }
+    }
+
+    /** Adds waits for locks to the application's traces. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ObservationRegistry.class)
+    static class Tracing {
+        @Bean
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        RaftLockClientBuilderCustomizer raftLockTracing(
+                ObjectProvider<ObservationRegistry> registry) {
+            return builder -> registry.ifUnique(builder::observationRegistry);
         }
     }
 }

@@ -101,6 +101,20 @@ final class LockNameTemplate {
         }
     }
 
+    /** Returns what is probably a mistake, but is accepted because applications rely on it. */
+    List<String> warnings() {
+        return parts.stream()
+                .filter(SpelExpression.class::isInstance)
+                .map(part -> BoxedValueClasses.problems((SpelExpression) part, parameters()))
+                .flatMap(List::stream)
+                .map(
+                        problem ->
+                                "@Locked on %s %s"
+                                        .formatted(
+                                                ClassUtils.getQualifiedMethodName(method), problem))
+                .toList();
+    }
+
     /** Returns the types of the parameters, by all names that SpEL has for them. */
     private Map<String, Class<?>> parameters() {
         Map<String, Class<?>> parameters = new HashMap<>();

@@ -6,9 +6,12 @@ import io.raftlock.client.TlsOptions;
 import io.raftlock.client.UnavailablePolicy;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.StringUtils;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,9 +98,11 @@ record RaftLockProperties(
     /**
      * Settings of TLS. Files that change are reloaded.
      *
-     * @param enabled Whether to use TLS. Default: true if one of the files is set.
-     * @param authority PEM file with the CA certificates to trust. Default: those in the store, or
-     *     else those of the JVM.
+     * @param enabled Whether to use TLS. Default: true if a bundle or one of the files is set.
+     * @param bundle Name of an SSL bundle with the CA certificates to trust, a key with its
+     *     certificate, or both.
+     * @param authority PEM file with the CA certificates to trust. Default: those in the bundle or
+     *     store, or else those of the JVM.
      * @param certificate PEM file with the certificate of this application, whose common name is
      *     its user name.
      * @param key PEM file with the private key of the certificate.
@@ -106,6 +111,7 @@ record RaftLockProperties(
      */
     record Tls(
             @Nullable Boolean enabled,
+            @Nullable String bundle,
             @Nullable String authority,
             @Nullable String certificate,
             @Nullable String key,
@@ -117,11 +123,14 @@ record RaftLockProperties(
         }
 
         boolean isUsed() {
-            return enabled == null ? !files().isEmpty() : enabled;
+            return enabled == null ? StringUtils.hasText(bundle) || !files().isEmpty() : enabled;
         }
 
-        TlsOptions options() {
-            TlsOptions options = TlsOptions.defaults();
+        TlsOptions options(ObjectProvider<SslBundles> bundles) {
+            TlsOptions options =
+                    bundle == null || bundle.isBlank()
+                            ? TlsOptions.defaults()
+                            : BundleCertificates.options(bundle, bundles.getIfAvailable());
             if (authority != null) {
                 options = options.authority(Path.of(authority));
             }
@@ -175,7 +184,10 @@ record RaftLockProperties(
      *
      * @throws InvalidConfigurationPropertyValueException if the builder refuses one of them
      */
-    void applyTo(RaftLockClient.Builder builder, String applicationName) {
+    void applyTo(
+            RaftLockClient.Builder builder,
+            String applicationName,
+            ObjectProvider<SslBundles> bundles) {
         set("endpoints", endpoints, all -> builder.endpoints(all.toArray(String[]::new)));
         set("session-ttl", sessionTtl, builder::sessionTtl);
         set("request-timeout", requestTimeout, builder::requestTimeout);
@@ -185,7 +197,7 @@ record RaftLockProperties(
         localHandOff.applyTo(builder, cacheFor);
         builder.asyncRelease(asyncRelease);
         if (tls.isUsed()) {
-            builder.tls(tls.options());
+            builder.tls(tls.options(bundles));
         }
         credentials.applyTo(builder);
     }

@@ -3,6 +3,7 @@ package io.raftlock.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
@@ -77,6 +78,18 @@ class ActuatorTest {
                                     .timer()
                                     .count())
                     .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void waitsAreObservedInTheRegistryOfTheApplication() {
+        try (ConfigurableApplicationContext program = start(TestNode.endpoint())) {
+            program.getBean(RaftLockClient.class).lock("observed").run(() -> {});
+
+            Timer timer = program.getBean(MeterRegistry.class).get("raftlock.acquire").timer();
+            assertThat(timer.count()).isEqualTo(1);
+            assertThat(timer.getId().getTag("raftlock.outcome")).isEqualTo("acquired");
+            assertThat(timer.getId().getTag("raftlock.lock")).isNull();
         }
     }
 

@@ -64,7 +64,7 @@ class PausedHolderTest {
         @Locked(name = "orders/#{#id}", maxWait = "2s", maxHold = "30s")
         @Transactional
         public void pay(long id, BigDecimal amount) {
-            LockedGuards.raiseFence(jdbc, orders, id);
+            LockedGuards.raiseFenceOrThrow(jdbc, orders, id);
             BigDecimal paid =
                     jdbc.queryForObject(
                             "SELECT paid FROM orders WHERE id = ?", BigDecimal.class, id);

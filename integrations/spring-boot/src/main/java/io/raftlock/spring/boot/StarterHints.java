@@ -1,0 +1,33 @@
+package io.raftlock.spring.boot;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
+
+import java.util.List;
+
+/** The reflection that the starter needs in the native image of any application. */
+final class StarterHints implements RuntimeHintsRegistrar {
+
+    /** The classes whose presence {@link LockedInterceptor#isPresent} checks at run time. */
+    private static final List<String> OPTIONAL_CLASSES =
+            List.of(
+                    MyBatisSessions.HOLDER,
+                    "jakarta.persistence.EntityManager",
+                    "org.hibernate.engine.spi.SessionImplementor",
+                    "org.springframework.orm.jpa.EntityManagerHolder",
+                    "org.springframework.transaction.support.TransactionSynchronization");
+
+    @Override
+    public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+        // Spring Boot covers only the properties that are beans, and not their record components.
+        Class<?>[] records = KnownProperties.RECORDS.toArray(Class<?>[]::new);
+        BindableRuntimeHintsRegistrar.forTypes(records).registerHints(hints);
+        new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), records);
+        for (String name : OPTIONAL_CLASSES) {
+            hints.reflection().registerTypeIfPresent(classLoader, name);
+        }
+    }
+}
