@@ -70,6 +70,8 @@ class SupervisedLoopTest {
                 .isEqualTo(NoClassDefFoundError.class.getName());
 
         canRestart = true;
+        loop.execute(() -> {});
+        thread.settle();
         assertThat(call(true).get()).isEqualTo("done");
         assertThat(log.lines()).hasSize(2).last().asString().contains("has restarted");
     }
