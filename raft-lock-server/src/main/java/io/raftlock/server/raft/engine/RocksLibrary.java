@@ -80,13 +80,18 @@ final class RocksLibrary {
                 Matcher name = NAME.matcher(String.valueOf(copy.getFileName()));
                 if (name.matches()
                         && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
-                        && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()) {
+                        && !isOtherProcess(Long.parseLong(name.group(1)))) {
                     tryDelete(copy);
                 }
             }
         } catch (IOException | DirectoryIteratorException failure) {
             LOG.debug("Cannot look for old copies of RocksDB in {}", directory, failure);
         }
+    }
+
+    /** This process may have the id of one that has ended. Its own copy cannot be deleted. */
+    private static boolean isOtherProcess(long pid) {
+        return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
     }
 
     private static boolean tryDelete(Path copy) {

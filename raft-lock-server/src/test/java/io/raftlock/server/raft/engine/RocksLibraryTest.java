@@ -47,11 +47,13 @@ class RocksLibraryTest {
 
     @Test
     void onlyTheCopiesOfEndedProcessesAreDeleted() throws IOException {
-        Path inUse = copyOf(ProcessHandle.current().pid());
+        Path inUse = copyOf(ProcessHandle.current().parent().orElseThrow().pid());
+        Path ofReusedId = copyOf(ProcessHandle.current().pid());
         Path leftOver = copyOf(Integer.MAX_VALUE);
         Path other = Files.createDirectory(root.resolve("raft-lock-scratch-rocksdb-other"));
         RocksLibrary.deleteLeftovers(root);
         assertThat(leftOver).doesNotExist();
+        assertThat(ofReusedId).doesNotExist();
         assertThat(inUse).isNotEmptyDirectory();
         assertThat(other).exists();
     }
