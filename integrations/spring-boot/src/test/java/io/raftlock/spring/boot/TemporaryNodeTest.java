@@ -2,6 +2,8 @@ package io.raftlock.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.embedded.EmbeddedNode;
 
@@ -15,6 +17,9 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import java.util.ArrayList;
+import java.util.List;
 
 @ExtendWith(OutputCaptureExtension.class)
 class TemporaryNodeTest {
@@ -33,6 +38,21 @@ class TemporaryNodeTest {
                         assertThat(context.getBean(RaftLockClient.class).lock("a").call(() -> 1))
                                 .isEqualTo(1));
         assertThat(output).contains("do not exclude other instances");
+    }
+
+    @Test
+    void aRestartedApplicationGetsHigherTokens() {
+        List<FencingToken> tokens = new ArrayList<>();
+        for (int run = 0; run < 2; run++) {
+            application.run(
+                    context -> {
+                        try (LockGrant grant =
+                                context.getBean(RaftLockClient.class).lock("a").acquire()) {
+                            tokens.add(grant.token());
+                        }
+                    });
+        }
+        assertThat(tokens.get(1).value()).isGreaterThan(tokens.get(0).value());
     }
 
     @ParameterizedTest
