@@ -9,6 +9,7 @@ import io.raftlock.client.guard.ColumnGuard;
 import io.raftlock.client.guard.NoSuchRowException;
 import io.raftlock.client.guard.StaleTokenException;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -178,6 +179,36 @@ class GuardKeysIT {
                     .withMessage(
                             "the key column id is numeric, so pass a number instead of \"7-A\"");
             assertThat(rows(connection)).containsExactly("100 0");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSurplusValueIsNeverTakenForTheKey(Driver driver) throws SQLException {
+        try (Connection connection = driver.connect()) {
+            create(connection, "id BIGINT", "id", "7", "8");
+
+            assertThatThrownBy(
+                            () -> guard.updateOrThrow(connection, LATER, 7, "balance = ?", 50, 8))
+                    .isInstanceOf(SQLException.class);
+            assertThat(rows(connection)).containsOnly("100 0");
+        }
+    }
+
+    @Test
+    void anUpdateThatATriggerSkipsIsReported() throws SQLException {
+        try (Connection connection = Driver.POSTGRESQL.connect();
+                Statement statement = connection.createStatement()) {
+            create(connection, "id BIGINT", "id", "7");
+            guard.raiseFenceOrThrow(connection, LATER, 7);
+            statement.execute(
+                    "CREATE OR REPLACE FUNCTION skip_row() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'");
+            statement.execute(
+                    "CREATE TRIGGER skip BEFORE UPDATE ON keyed FOR EACH ROW EXECUTE FUNCTION skip_row()");
+
+            assertThatThrownBy(() -> guard.updateOrThrow(connection, LATER, 7, "balance = 1"))
+                    .isInstanceOf(SQLException.class)
+                    .hasMessageContaining("the update skipped it");
         }
     }
 

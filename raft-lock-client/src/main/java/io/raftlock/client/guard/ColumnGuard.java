@@ -41,6 +41,8 @@ public final class ColumnGuard {
     /** An SQLSTATE. */
     private static final String SERIALIZATION_FAILURE = "40001";
 
+    private static final String WRONG_PARAMETER_COUNT = "07001";
+
     private final TokenColumn tokens;
 
     /**
@@ -227,10 +229,18 @@ public final class ColumnGuard {
         if (read(connection, token, key).isEmpty()) {
             return false;
         }
-        // Inserted in between, or not counted because the row had the same values before, as in
-        // MySQL with useAffectedRows.
-        return write(connection, token, key, assignments, values) > 0
-                || isAt(read(connection, token, key), token);
+        // The row may have been inserted in between.
+        if (write(connection, token, key, assignments, values) > 0) {
+            return true;
+        }
+        OptionalLong fence = read(connection, token, key);
+        // With useAffectedRows, MySQL does not count a row that had the same values before.
+        if (fence.isPresent() && !(isAt(fence, token) && Dialect.isMySql(connection))) {
+            throw new SQLException(
+                    "the row \"%s %s\" exists, but the update skipped it: check the table's triggers and row security policies"
+                            .formatted(tokens.table(), key));
+        }
+        return fence.isPresent();
     }
 
     /** Returns the highest token that the row has seen, if there is such a row. */
@@ -266,7 +276,23 @@ public final class ColumnGuard {
             }
             at = key.bind(update, at);
             update.setLong(at, token.value());
+            if (Dialect.isMySql(connection)) {
+                requireNoSurplus(update, at, assignments, values.length);
+            }
             return update.executeUpdate();
+        }
+    }
+
+    /** MariaDB's driver ignores surplus parameters, so a surplus value would become the key. */
+    private static void requireNoSurplus(
+            PreparedStatement update, int bound, String assignments, int values)
+            throws SQLException {
+        int surplus = bound - update.getParameterMetaData().getParameterCount();
+        if (surplus > 0) {
+            throw new SQLException(
+                    "the assignments \"%s\" take %d values, not %d: pass one value for each ?"
+                            .formatted(assignments, values - surplus, values),
+                    WRONG_PARAMETER_COUNT);
         }
     }
 
