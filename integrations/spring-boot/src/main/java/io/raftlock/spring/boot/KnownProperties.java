@@ -67,8 +67,15 @@ final class KnownProperties {
         return all().anyMatch(name::startsWithGroupOf);
     }
 
-    /** Returns the most similar name, preferring one that is only in the wrong place. */
+    /**
+     * Returns the most similar name, preferring one that is only in the wrong place. For a group
+     * such as {@code raft-lock.tls}, that is its switch.
+     */
     PropertyName nearest(PropertyName name) {
+        PropertyName enabled = PropertyName.ofProperty(name.text() + ".enabled");
+        if (isGroup(name) && contains(enabled)) {
+            return enabled;
+        }
         return all().max(Comparator.comparing(name::endsLike).thenComparing(name::similarity))
                 .orElseThrow();
     }

@@ -87,6 +87,14 @@ class UnknownPropertiesTest {
     }
 
     @Test
+    void aValueForAGroupIsDirectedToItsSwitch(CapturedOutput output) {
+        assertThat(check(Map.of("raft-lock.tls", "true"), output))
+                .singleElement()
+                .asString()
+                .contains("did you mean raft-lock.tls.enabled?");
+    }
+
+    @Test
     void aValueThatBecamePartOfTheNameIsNotLogged(CapturedOutput output) {
         assertThat(check(Map.of("raft-lock.credentials.secret:" + VALUE, ""), output))
                 .singleElement()
