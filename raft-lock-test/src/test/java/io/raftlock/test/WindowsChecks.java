@@ -1,8 +1,8 @@
+package io.raftlock.test;
+
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.embedded.EmbeddedNode;
-import io.raftlock.test.InMemoryCluster;
-import io.raftlock.test.TestCluster;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +40,9 @@ public final class WindowsChecks {
         check(
                 "only this process's DLL is left: " + left,
                 left.size() == 1
-                        && left.get(0).toString().contains("-" + ProcessHandle.current().pid() + "-"));
+                        && left.get(0)
+                                .toString()
+                                .contains("-" + ProcessHandle.current().pid() + "-"));
     }
 
     private void testClusters() {
@@ -73,14 +75,17 @@ public final class WindowsChecks {
             write(client);
             check("the cluster fails over and keeps a lock", leader() != leader && kept.isHeld());
 
-            // After three snapshots, the leader has dropped the entries that the stopped node lacks.
+            // After three snapshots, the leader has dropped the entries that the stopped node
+            // lacks.
             for (int i = 0; i < 3; i++) {
                 write(client);
                 List<Path> before = snapshots(leader());
-                await("the leader takes a snapshot", () -> {
-                    write(client);
-                    return !before.containsAll(snapshots(leader()));
-                });
+                await(
+                        "the leader takes a snapshot",
+                        () -> {
+                            write(client);
+                            return !before.containsAll(snapshots(leader()));
+                        });
             }
             tearLastWrite(leader);
             start(leader);
