@@ -73,7 +73,8 @@ public final class WindowsChecks {
             int leader = leader();
             nodes[leader].close();
             write(client);
-            check("the cluster fails over and keeps a lock", leader() != leader && kept.isHeld());
+            check("the cluster fails over", leader() != leader);
+            check("a lock is kept through the failover", kept.isHeld());
 
             // After three snapshots, the leader has dropped the entries that the stopped node
             // lacks.
