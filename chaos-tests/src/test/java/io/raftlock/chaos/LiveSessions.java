@@ -23,18 +23,21 @@ import java.util.stream.IntStream;
 
 /** A thousand clients that live, each with a session and a lock, and a cluster that has faults. */
 final class LiveSessions implements AutoCloseable {
-    static final Duration TTL = Duration.ofSeconds(30);
     static final Duration BOUND = Patience.LONG;
     private static final int SESSIONS = 1_000;
 
     private final ProcessCluster cluster;
     private final HoldingClients clients;
     private final List<FencingToken> firstTokens;
+    private final Duration ttl;
+    private final long openedNanos;
 
-    LiveSessions(ProcessCluster cluster) throws Exception {
+    LiveSessions(ProcessCluster cluster, Duration ttl) throws Exception {
         this.cluster = cluster;
+        this.ttl = ttl;
         long start = System.nanoTime();
-        clients = HoldingClients.open(cluster.endpoints(), SESSIONS, TTL, BOUND);
+        clients = HoldingClients.open(cluster.endpoints(), SESSIONS, ttl, BOUND);
+        openedNanos = System.nanoTime();
         firstTokens = tokens();
         System.out.printf(
                 "%,d clients with a session and a lock each, after %d ms; %d threads%n",
@@ -60,6 +63,14 @@ final class LiveSessions implements AutoCloseable {
                 clients.takeLongestUnconfirmed().toMillis(),
                 millisSince(start));
         checkThatNoneEnded();
+    }
+
+    /** Waits until the log shows no sign of life within a TTL, as keep-alives are not logged. */
+    void awaitOlderThanTtl() {
+        Await.until(
+                "all are older than their TTL",
+                BOUND,
+                () -> System.nanoTime() - openedNanos > ttl.toNanos());
     }
 
     void awaitAllConfirmedSince(long nanos) {

@@ -9,20 +9,28 @@ import io.raftlock.harness.host.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 
 /** Sessions whose clients live go on, whatever befalls the leader. */
 @Tag("alone") // Nodes must restart before the clients' leases run out.
 class LiveSessionsIT {
+    /**
+     * Must outlast a keep-alive period plus the start of three JVMs beside a thousand clients that
+     * redial. On two cores, the start alone can take more than 20 s.
+     */
+    private static final Duration TTL = Duration.ofSeconds(60);
+
     @Test
     void noLiveSessionEndsWhenLeadersDieOrHandOverOrAllRestart() throws Exception {
         ClusterRun.onThreeNodes("live-sessions", List.of(), LiveSessionsIT::run);
     }
 
     private static void run(ProcessCluster cluster) throws Exception {
-        try (LiveSessions sessions = new LiveSessions(cluster)) {
+        try (LiveSessions sessions = new LiveSessions(cluster, TTL)) {
             sessions.outlive("kill -9 of the leader", () -> killTheLeader(cluster, sessions));
             sessions.outlive("handover by the leader", () -> handOver(cluster, sessions));
+            sessions.awaitOlderThanTtl();
             sessions.outlive("kill -9 and restart of all", () -> restartAll(cluster));
             sessions.passAllOn();
         }

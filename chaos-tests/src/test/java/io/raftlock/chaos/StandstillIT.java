@@ -16,6 +16,7 @@ import java.util.List;
  * had been.
  */
 class StandstillIT {
+    private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration STANDSTILL = Duration.ofSeconds(100);
 
     @Test
@@ -24,7 +25,7 @@ class StandstillIT {
     }
 
     private static void run(ProcessCluster cluster) throws Exception {
-        try (LiveSessions sessions = new LiveSessions(cluster)) {
+        try (LiveSessions sessions = new LiveSessions(cluster, TTL)) {
             NodeProcess leader = cluster.awaitLeader(LiveSessions.BOUND);
             sessions.outlive(
                     "standstill of the leader for " + STANDSTILL.toSeconds() + " s",
