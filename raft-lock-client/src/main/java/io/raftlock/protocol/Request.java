@@ -509,6 +509,29 @@ public sealed interface Request {
     record FinalizeUpgrade(String secret) implements Administrative {}
 
     /**
+     * Asks for a page of past holds, newest first. Since version 4. Internal, not public API.
+     *
+     * @param cursor from the previous page, or {@link HoldRecord.Id#OPEN} for the first
+     * @param most ended holds on the page, from 1 on
+     * @param mayFollowerAnswer set to fill the gaps in the leader's response
+     */
+    record ReadHistory(
+            String secret,
+            HistoryQuery query,
+            HoldRecord.Id cursor,
+            int most,
+            boolean mayFollowerAnswer)
+            implements Inspection {
+        public ReadHistory forFollower() {
+            return new ReadHistory(secret, query, cursor, most, true);
+        }
+    }
+
+    /** Asks for the busiest locks. Since version 4. Internal, not public API. */
+    record ListBusiest(String secret, String prefix, LockActivity.Measure by, int most)
+            implements Inspection {}
+
+    /**
      * Lists the locks that a session holds or waits for, as many as fit into a {@link
      * Response.Waits}. Each has one hold or one wait of that session. Since version 3.
      */
@@ -629,7 +652,9 @@ public sealed interface Request {
         DESCRIBE_NODE(46, 4, DescribeNode.class),
         DESCRIBE_PROGRESS(47, 4, DescribeProgress.class),
         CALLER_LEFT(48, 4, CallerLeft.class),
-        FINALIZE_UPGRADE(49, 4, FinalizeUpgrade.class);
+        FINALIZE_UPGRADE(49, 4, FinalizeUpgrade.class),
+        READ_HISTORY(50, 4, ReadHistory.class),
+        LIST_BUSIEST(51, 4, ListBusiest.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

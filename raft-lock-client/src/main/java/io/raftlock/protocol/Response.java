@@ -360,6 +360,42 @@ public sealed interface Response {
         }
     }
 
+    /**
+     * A page of a node's history. Since version 4. Internal, not public API.
+     *
+     * @param nowMillis on the node, since the epoch
+     * @param position of the last entry that the node has applied
+     * @param gaps what the history lacks of the whole query, not only of this page
+     * @param cursor for the next page, or {@link HoldRecord.Id#START} after the last
+     * @param otherNodes the client addresses of the other members that the node reaches
+     */
+    record History(
+            String nodeId,
+            long nowMillis,
+            long position,
+            List<HoldRecord> holds,
+            List<HistoryGap> gaps,
+            HoldRecord.Id cursor,
+            List<String> otherNodes)
+            implements Response {
+        public History {
+            holds = List.copyOf(holds);
+            gaps = List.copyOf(gaps);
+            otherNodes = List.copyOf(otherNodes);
+        }
+
+        public boolean isLast() {
+            return cursor.equals(HoldRecord.Id.START);
+        }
+    }
+
+    /** The busiest locks of the last minutes. Since version 4. Internal, not public API. */
+    record Busiest(String nodeId, long windowMillis, List<LockActivity> locks) implements Response {
+        public Busiest {
+            locks = List.copyOf(locks);
+        }
+    }
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -406,7 +442,9 @@ public sealed interface Response {
         CLUSTER_VIEW(35, ClusterView.class),
         TRANSACTED(36, Transacted.class),
         NODE_INFO(37, NodeInfo.class),
-        PROGRESS(38, Progress.class);
+        PROGRESS(38, Progress.class),
+        HISTORY(39, History.class),
+        BUSIEST(40, Busiest.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

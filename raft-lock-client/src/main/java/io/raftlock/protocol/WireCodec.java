@@ -43,6 +43,10 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         defineEnum(Quota.Scope.class, Quota.Scope::of, Quota.Scope::code);
         defineEnum(Right.Action.class, Right.Action::of, Right.Action::code);
         defineEnum(StoredSummary.Kind.class, StoredSummary.Kind::of, StoredSummary.Kind::code);
+        defineCoded(HistoryGap.Kind.class);
+        defineCoded(HoldRecord.Kind.class);
+        defineCoded(HoldRecord.Outcome.class);
+        defineCoded(LockActivity.Measure.class);
         defineVariants(
                 MembershipChange.class,
                 Map.of(
@@ -68,6 +72,13 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         define(Request.Hello.class, WireCodec::readHello, WireCodec::writeHello);
         define(Response.Welcome.class, WireCodec::readWelcome, WireCodec::writeWelcome);
         define(Request.TakeUp.class, AcquireCodec::readTakeUp, AcquireCodec::writeTakeUp);
+    }
+
+    private <T extends HoldRecord.Coded> void defineCoded(Class<T> type) {
+        defineEnum(
+                type,
+                code -> HoldRecord.Coded.find(type.getEnumConstants(), code),
+                HoldRecord.Coded::code);
     }
 
     // The messages of every use of a lock take a direct way, without table and reflection.

@@ -1,5 +1,7 @@
 package io.raftlock.cli;
 
+import static java.util.function.Predicate.not;
+
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.IgnoredCredentials;
 import io.raftlock.protocol.Request;
@@ -12,9 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Sends requests to the leader, which any node names. For use by one thread. */
@@ -25,10 +31,12 @@ final class LeaderCalls implements AutoCloseable {
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration OTHERS_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
     private final List<HostPort> nodes;
     private final Duration limit;
+    private final Set<HostPort> silent = new HashSet<>();
 
     /** Where the last request was served. */
     private @Nullable HostPort leader;
@@ -98,6 +106,27 @@ final class LeaderCalls implements AutoCloseable {
                                         .join())
                 .filter(expected::isInstance)
                 .map(expected::cast);
+    }
+
+    /**
+     * Asks the nodes at these addresses at once, for what a command can do without. Returns the
+     * responses that arrive in time. A node that fails is not asked again.
+     */
+    List<Response> askOthers(List<String> addresses, Request request) {
+        List<HostPort> others =
+                addresses.stream().map(HostPort::parse).filter(not(silent::contains)).toList();
+        List<CompletableFuture<Response>> pending =
+                others.stream().map(node -> calls.send(node, request, OTHERS_TIMEOUT)).toList();
+        List<Response> responses = new ArrayList<>();
+        for (int at = 0; at < others.size(); at++) {
+            try {
+                responses.add(pending.get(at).join());
+            } catch (CompletionException failure) {
+                LOG.debug("{} does not answer", others.get(at), failure);
+                silent.add(others.get(at));
+            }
+        }
+        return responses;
     }
 
     /** Sends the request. Before the first one, warns if the cluster ignores the credentials. */

@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
             "  raft-lock status                      is the cluster healthy?",
             "  raft-lock locks                       what is held?",
             "  raft-lock graph                       who is blocking whom?",
+            "  raft-lock history nightly             who held it, and how did that end?",
             "  raft-lock release nightly --force     release the lock of a hung job",
             "  raft-lock run nightly -- ./report.sh  run a command under a lock",
             "  raft-lock run --help                  each command has examples"
@@ -56,6 +57,8 @@ public final class Main {
                     HolderCommand.class,
                     WatchCommand.class,
                     GraphCommand.class,
+                    HistoryCommand.class,
+                    TopCommand.class,
                     SessionsCommand.class,
                     StoredCommand.class,
                     RunCommand.class,

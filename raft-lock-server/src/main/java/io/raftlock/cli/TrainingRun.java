@@ -29,6 +29,7 @@ final class TrainingRun {
                     "lock free --json",
                     "holder held",
                     "graph",
+                    "history held --since 1h",
                     "sessions",
                     "stored",
                     "run free -- true",

@@ -17,18 +17,26 @@ final class NodeEvents implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 
     private final LogListener service;
+    private final LogListener history;
     private final ServerMetrics metrics;
     private boolean leading;
 
-    NodeEvents(LogListener service, ServerMetrics metrics) {
+    NodeEvents(LogListener service, LogListener history, ServerMetrics metrics) {
         this.service = service;
+        this.history = history;
         this.metrics = metrics;
+    }
+
+    @Override
+    public void termBegan(long term) {
+        history.termBegan(term);
     }
 
     @Override
     public void leaderStarted(long term, Snapshot state) {
         leading = true;
         service.leaderStarted(term, state);
+        history.leaderStarted(term, state);
         LOG.info(
                 "leads term {} from log index {} on, with {} sessions and {} locks held",
                 term,
@@ -50,6 +58,7 @@ final class NodeEvents implements LogListener {
 
     @Override
     public void leaderStopped() {
+        history.leaderStopped();
         service.leaderStopped();
         if (leading) {
             leading = false;

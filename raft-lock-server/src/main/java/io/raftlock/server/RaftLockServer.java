@@ -62,6 +62,8 @@ public final class RaftLockServer implements AutoCloseable {
     private final Backups backups;
     private final NodeDescription description;
     private final ServerMetrics metrics;
+    private final NodeClock clock = new NodeClock(System::nanoTime);
+    private final NodeHistory history;
     private final AdminPages pages;
     private final Exposure exposure;
     private final AdminListener admin = new AdminListener();
@@ -100,6 +102,8 @@ public final class RaftLockServer implements AutoCloseable {
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
+        history = new NodeHistory(whole, group, clock, metrics);
+        group.observeHolds(history);
         exposure = new Exposure(whole, group);
         NodePages nodePages =
                 new NodePages(
@@ -183,13 +187,13 @@ public final class RaftLockServer implements AutoCloseable {
         if (redisConfig.address().isPresent()) {
             openRedis(redisConfig.address().get());
         }
-        NodeClock clock = new NodeClock(System::nanoTime);
         LockService service =
                 new LockService(
                         description, administrator, group, clock, tickLoop, stateLimitBytes);
         FrontEnd frontEnd = service.frontEnd();
         frontEnd.measureAcquires(metrics::acquired);
         frontEnd.measureLists(metrics::listRead);
+        frontEnd.serveHistory(history);
         tickLoop.start(service::turn);
         // Before the log, so that a node that waits for the others to bootstrap can answer for its
         // status.
@@ -199,9 +203,10 @@ public final class RaftLockServer implements AutoCloseable {
                 Stream.concat(Stream.of(tickLoop), listener.threads().stream()).toList(),
                 stateLimitBytes);
         group.start(
-                new NodeEvents(service, metrics),
+                new NodeEvents(service, history, metrics),
                 EntryObserver.onClassPath(),
                 clock::clusterMillis);
+        history.start();
         if (config.members().size() > 1) {
             WarmUp.start();
         }
@@ -348,6 +353,7 @@ public final class RaftLockServer implements AutoCloseable {
         }
         listener.close();
         admin.close();
+        history.close();
         exposure.close();
         metrics.close();
         tickLoop.close();

@@ -45,6 +45,7 @@ class ArchitectureTest {
     private static final String GATEWAY = "io.raftlock.server.gateway..";
     private static final String REDIS = "io.raftlock.server.redis..";
     private static final String BACKUP = "io.raftlock.server.backup..";
+    private static final String HISTORY = "io.raftlock.server.history..";
     private static final String WIRE = "io.raftlock.server.wire..";
     private static final String TLS = "io.raftlock.server.tls..";
     private static final String METRICS = "io.raftlock.server.metrics..";
@@ -200,8 +201,21 @@ class ArchitectureTest {
                     .resideOutsideOfPackage(RAFT)
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage("com.alipay..", "org.rocksdb..")
+                    .resideInAnyPackage("com.alipay..")
                     .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule rocksDbStoresTheLogAndTheHistory =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(RAFT, HISTORY)
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("org.rocksdb..");
+
+    @ArchTest
+    static final ArchRule theHistoryKnowsTheLocksAndTheLog =
+            serverDependencies(HISTORY, HISTORY, LOCK, LOG, CONFIG);
 
     @ArchTest
     static final ArchRule channelsAreUsedWhereTheWireIs =

@@ -42,7 +42,7 @@ class NodeEventsTest {
     private static String lineOf(ClientMetadata client) {
         try (ServerMetrics metrics = new ServerMetrics(null, () -> 0, () -> 0, () -> 0, () -> 0);
                 LogLines log = new LogLines(NodeEvents.class)) {
-            NodeEvents events = new NodeEvents(new LogListener() {}, metrics);
+            NodeEvents events = new NodeEvents(new LogListener() {}, new LogListener() {}, metrics);
             events.leaderStarted(1, new LockStateMachine().snapshot());
             Notice opened = new Notice.SessionStarted(new SessionId(7), 5_000, client);
             events.applied(1, new Applied(List.of(), List.of(opened)));

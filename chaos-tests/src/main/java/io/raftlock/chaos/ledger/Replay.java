@@ -99,7 +99,10 @@ final class Replay {
         long position = LogPosition.of(index, 0).value();
         for (int slot = 0; slot < commands.size(); slot++) {
             position = LogPosition.of(index, slot).value();
-            Command command = commands.get(slot);
+            Command command =
+                    commands.get(slot) instanceof Command.Attributed attributed
+                            ? attributed.command()
+                            : commands.get(slot);
             stored.beginCommand();
             track(position, command, applied.outcomes().get(slot), notices);
             notices.refuseWaiters(command, position);
@@ -186,6 +189,8 @@ final class Replay {
                     FORCE_RELEASE_OF_SESSION,
                     SET_QUOTA_OF_STORED,
                     SET_KEY_LIMITS,
+                    ATTRIBUTED,
+                    ANNOUNCE_CLOCK,
                     MALFORMED -> {}
         }
     }

@@ -53,6 +53,7 @@ public final class ApiListener implements AutoCloseable {
         // Waiters leave room for the releases that they wait for.
         endpoints.addAll(new LockEndpoints(gateway, most - most / 4).all());
         endpoints.addAll(new OperatorEndpoints(gateway).all());
+        endpoints.addAll(new HistoryEndpoints(gateway, connector).all());
         endpoints.addAll(new NodeEndpoints(config, node, loop).all());
         routes = new Routes(endpoints, new BrowserGuard(config));
     }

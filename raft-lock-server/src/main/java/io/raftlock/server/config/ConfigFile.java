@@ -23,6 +23,7 @@ record ConfigFile(
         @Nullable SessionEntry session,
         @Nullable LimitsEntry limits,
         @Nullable SnapshotEntry snapshot,
+        @Nullable HistoryEntry history,
         @Nullable TlsEntry tls,
         @Nullable String insecure,
         @Nullable String bootstrap,
@@ -47,6 +48,8 @@ record ConfigFile(
             @Nullable String authority,
             @Nullable String mode,
             @Nullable String requireExtendedKeyUsage) {}
+
+    record HistoryEntry(@Nullable String retention, @Nullable String sizeMib) {}
 
     record SnapshotEntry(@Nullable String interval, @Nullable String margin) {}
 }

@@ -1,5 +1,6 @@
 package io.raftlock.server.config;
 
+import io.raftlock.server.config.ConfigFile.HistoryEntry;
 import io.raftlock.server.config.ConfigFile.LimitsEntry;
 import io.raftlock.server.config.ConfigFile.MemberEntry;
 import io.raftlock.server.config.ConfigFile.RedisEntry;
@@ -71,6 +72,7 @@ public final class ConfigOptions {
                         value("limits.low-disk-mib"),
                         value(NodeConfig.STATE_MIB)),
                 new SnapshotEntry(value("snapshot.interval"), value("snapshot.margin")),
+                new HistoryEntry(value(HistoryConfig.RETENTION), value(HistoryConfig.SIZE_MIB)),
                 tls(),
                 value("insecure"),
                 value(NodeConfig.BOOTSTRAP),

@@ -1,5 +1,6 @@
 package io.raftlock.server.config;
 
+import io.raftlock.server.config.ConfigFile.HistoryEntry;
 import io.raftlock.server.config.ConfigFile.LimitsEntry;
 import io.raftlock.server.config.ConfigFile.MemberEntry;
 import io.raftlock.server.config.ConfigFile.RedisEntry;
@@ -62,11 +63,26 @@ final class ConfigValues {
                         ConfigValues::truth,
                         true),
                 redis(found),
+                history(found.history() == null ? new HistoryEntry(null, null) : found.history()),
                 optional(
                         NodeConfig.HOLD_FORMAT,
                         found.holdFormat(),
                         ConfigValues::number,
                         NodeConfig.NOT_HELD));
+    }
+
+    private HistoryConfig history(HistoryEntry entry) {
+        return new HistoryConfig(
+                optional(
+                        HistoryConfig.RETENTION,
+                        entry.retention(),
+                        DurationText::parse,
+                        HistoryConfig.DEFAULT.retention()),
+                optional(
+                        HistoryConfig.SIZE_MIB,
+                        entry.sizeMib(),
+                        ConfigValues::number,
+                        HistoryConfig.DEFAULT.sizeMib()));
     }
 
     private RedisConfig redis(ConfigFile found) {

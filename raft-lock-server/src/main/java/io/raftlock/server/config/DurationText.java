@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Durations as text: a whole number and a unit. */
 public final class DurationText {
-    private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+    private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private DurationText() {}
 
@@ -31,11 +31,12 @@ public final class DurationText {
             case "s" -> 1_000;
             case "m" -> 60_000;
             case "h" -> 3_600_000;
+            case "d" -> 86_400_000;
             default -> throw new IllegalArgumentException("unit " + unit);
         };
     }
 
-    /** Formats the duration in the largest unit that gives a whole number. */
+    /** Formats the duration in the largest unit, up to hours, that gives a whole number. */
     public static String format(Duration duration) {
         long millis = duration.toMillis();
         for (String unit : new String[] {"h", "m", "s"}) {

@@ -26,6 +26,7 @@ public final class NodeConfig {
     private final boolean mayBootstrap;
     private final boolean requiresExtendedKeyUsage;
     private final RedisConfig redis;
+    private final HistoryConfig history;
     private final int heldFormat;
 
     NodeConfig(
@@ -34,6 +35,7 @@ public final class NodeConfig {
             boolean mayBootstrap,
             boolean requiresExtendedKeyUsage,
             RedisConfig redis,
+            HistoryConfig history,
             int heldFormat) {
         if (heldFormat != NOT_HELD
                 && (heldFormat < OLDEST_HELD_FORMAT || heldFormat > Formats.NEWEST)) {
@@ -50,6 +52,7 @@ public final class NodeConfig {
         redis.address().ifPresent(address -> server.requireOwnPort(RedisConfig.ADDRESS, address));
         this.server = server;
         this.redis = redis;
+        this.history = history;
         this.heldFormat = heldFormat;
         this.stateMib = stateMib;
         this.mayBootstrap = mayBootstrap;
@@ -58,7 +61,8 @@ public final class NodeConfig {
 
     /** Returns the given configuration, with the defaults for all other settings. */
     public static NodeConfig of(ServerConfig server) {
-        return new NodeConfig(server, 0, true, true, RedisConfig.DEFAULT, NOT_HELD);
+        return new NodeConfig(
+                server, 0, true, true, RedisConfig.DEFAULT, HistoryConfig.DEFAULT, NOT_HELD);
     }
 
     /** Returns the node's identity, addresses, members and limits. */
@@ -93,6 +97,10 @@ public final class NodeConfig {
         return redis;
     }
 
+    public HistoryConfig history() {
+        return history;
+    }
+
     /** Like {@link ServerConfig#needsProtection}, with the Redis port. */
     public boolean needsProtection() {
         return server.needsProtection()
@@ -118,6 +126,11 @@ public final class NodeConfig {
         requireDefault(RedisConfig.ADDRESS, redis.address().isEmpty());
         requireDefault(RedisConfig.MAX_TTL, redis.maxTtl().equals(RedisConfig.DEFAULT.maxTtl()));
         requireDefault(RedisConfig.ALLOW_NO_EXPIRY, !redis.allowsNoExpiry());
+        requireDefault(
+                HistoryConfig.RETENTION,
+                history.retention().equals(HistoryConfig.DEFAULT.retention()));
+        requireDefault(
+                HistoryConfig.SIZE_MIB, history.sizeMib() == HistoryConfig.DEFAULT.sizeMib());
         return server;
     }
 

@@ -36,6 +36,7 @@ final class CommandCodec {
             case FORCE_RELEASE -> DISK.writeFirst(out, body, 4);
             case RESIZE_SEMAPHORE -> DISK.writeFirst(out, body, 5);
             case COUNT_DOWN -> DISK.writeFirst(out, body, 6);
+            case ATTRIBUTED -> writeAttributed(out, (Command.Attributed) body);
             default -> DISK.write(out, body);
         }
     }
@@ -58,9 +59,28 @@ final class CommandCodec {
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
+                    case ATTRIBUTED -> readAttributed(in);
                     default -> DISK.read(in, kind.body());
                 };
         return body instanceof Request.Numbered request ? Command.of(request) : (Command) body;
+    }
+
+    private static void writeAttributed(FieldWriter out, Command.Attributed attributed)
+            throws IOException {
+        DISK.writeFirst(out, attributed, 2);
+        out.writeByte(attributed.command().kind().code());
+        write(out, attributed.command());
+    }
+
+    private static Command readAttributed(FieldReader in) throws IOException {
+        String user = in.readText();
+        String reason = in.readText();
+        int code = in.readByte();
+        Command.Kind kind = Command.Kind.find(code);
+        if (kind == null || !Command.Attributed.mayCarry(kind)) {
+            throw new UnreadableException("command code " + code + " cannot be attributed");
+        }
+        return new Command.Attributed(user, reason, read(code, in));
     }
 
     private static Command readOpenOfUser(FieldReader in) throws IOException {

@@ -101,6 +101,11 @@ public final class Connector implements GatewayPlatform {
         return address.isEmpty() ? null : to(HostPort.parse(address), caller);
     }
 
+    /** Opens a link to the node with that client address, whether or not it leads. */
+    public Link toNode(String address, GatewayCaller caller) {
+        return to(HostPort.parse(address), caller);
+    }
+
     private Link toThisNode(GatewayCaller caller) {
         count++;
         LocalAddress from = new LocalAddress(ownPort.id() + "-" + count);

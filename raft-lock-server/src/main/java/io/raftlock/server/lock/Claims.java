@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 
@@ -21,6 +22,7 @@ final class Claims {
     private final Rules rules;
     private final Epoch epoch;
     private final SetRounds rounds;
+    private final HoldReports reports;
 
     private long clockMillis;
     private List<Notice> notices = List.of();
@@ -32,7 +34,9 @@ final class Claims {
             Recalls recalls,
             WorkBudget budget,
             Rules rules,
-            Epoch epoch) {
+            Epoch epoch,
+            HoldReports reports) {
+        this.reports = reports;
         this.budget = budget;
         this.rules = rules;
         this.sessions = sessions;
@@ -58,6 +62,10 @@ final class Claims {
         return clockMillis;
     }
 
+    HoldReports reports() {
+        return reports;
+    }
+
     /** Returns the token of a grant at that position. */
     long tokenAt(LogPosition at) {
         return epoch.numberAt(at);
@@ -69,12 +77,12 @@ final class Claims {
     }
 
     /** Ends all holds and waits of sessions that end together. */
-    void endAll(LogPosition at, List<Session> ended) {
+    void endAll(LogPosition at, List<Session> ended, HoldRecord.Outcome cause) {
         // Waits end first, or a lock could pass to a claim that ends too. The next hold would have
         // the same token.
         Set<LockName> awaited = new LinkedHashSet<>();
         ended.forEach(session -> endWaits(session, awaited));
-        ended.forEach(session -> endHolds(at, session));
+        ended.forEach(session -> endHolds(at, session, cause));
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
@@ -85,9 +93,9 @@ final class Claims {
         }
     }
 
-    private void endHolds(LogPosition at, Session session) {
+    private void endHolds(LogPosition at, Session session, HoldRecord.Outcome cause) {
         for (Claim claim : session.holds()) {
-            endHold(at, session, claim);
+            endHold(at, session, claim, cause);
         }
     }
 
@@ -160,7 +168,8 @@ final class Claims {
         return rounds;
     }
 
-    void endReservation(LogPosition at, Grant reservation) {
+    void endReservation(LogPosition at, Grant reservation, HoldRecord.Outcome cause) {
+        reports.ended(reservation, cause);
         passOn(at, reservation.claim());
     }
 
@@ -169,12 +178,12 @@ final class Claims {
         if (key.sinceMillis() != 0) {
             heldMillis.add(clockMillis - key.sinceMillis());
         }
-        endReservation(at, key);
+        endReservation(at, key, HoldRecord.Outcome.RELEASED);
     }
 
     private void expire(LogPosition at, Grant hold) {
         if (hold.isReservation()) {
-            endReservation(at, hold);
+            endReservation(at, hold, HoldRecord.Outcome.EXPIRED);
             return;
         }
         Session session = sessions.get(hold.claim().session());
@@ -188,7 +197,7 @@ final class Claims {
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }
         // An extension may have set an end before that of the shortest hold.
-        endHold(at, session, hold.claim());
+        endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
         if (forced == null) {
             notices.add(
                     new Notice.HoldEnded(
@@ -232,6 +241,7 @@ final class Claims {
     /** Ends a hold that its owner never got. A reservation that it took up is restored. */
     void cancelHold(LogPosition at, Session session, Grant hold) {
         Claim claim = hold.claim();
+        reports.ended(hold, HoldRecord.Outcome.CANCELLED);
         Grant reservation = hold.takenUp();
         if (reservation != null
                 && !reservation.isExpired(clockMillis)
@@ -244,8 +254,11 @@ final class Claims {
     }
 
     /** Ends a hold that was wanted. The lock may have to stay taken for a while. */
-    void endHold(LogPosition at, Session session, Claim claim) {
+    void endHold(LogPosition at, Session session, Claim claim, HoldRecord.Outcome cause) {
         Grant hold = locks.grantOf(claim);
+        if (hold != null) {
+            reports.ended(hold, cause);
+        }
         Grant rest = hold == null ? null : hold.withoutSession(clockMillis, charged(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
@@ -299,6 +312,7 @@ final class Claims {
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.offerTokens(claim);
+        reports.granted(claim);
         return new Grant(claim, tokenAt(at), sinceMillis, deadlineMillis);
     }
 

@@ -142,6 +142,32 @@ public sealed interface Command {
     /** Sets how long the keys of the Redis port may live. */
     record SetKeyLimits(KeyLimits limits) implements Command {}
 
+    /**
+     * An operator's command that may end holds, with who sent it and why. Has the effect of that
+     * command; the rest is for the history.
+     */
+    record Attributed(String user, String reason, Command command) implements Command {
+        public Attributed {
+            Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
+        }
+
+        public static boolean mayCarry(Kind kind) {
+            return kind == Kind.FORCE_RELEASE
+                    || kind == Kind.FORCE_RELEASE_OF_SESSION
+                    || kind == Kind.FORCE_DELETE
+                    || kind == Kind.CLOSE_SESSION
+                    || kind == Kind.CHANGE_USER;
+        }
+    }
+
+    /**
+     * Tells the history how the cluster clock relates to the leader's wall clock. Changes no state.
+     *
+     * @param afterMillis the offset holds for all later times of the cluster clock in this term
+     * @param offsetMillis the time since the epoch minus the cluster clock
+     */
+    record AnnounceClock(long afterMillis, long offsetMillis) implements Command {}
+
     /** Bytes in the log that are not a command: refused, on every node alike. */
     record Malformed() implements Command {}
 
@@ -296,6 +322,8 @@ public sealed interface Command {
         RESTART_GRACE(32, Snapshot.LIFETIMES_FORMAT, RestartGrace.class),
         TRANSACT(33, Snapshot.LIFETIMES_FORMAT, Request.Transact.class),
         SET_KEY_LIMITS(34, Snapshot.LIFETIMES_FORMAT, SetKeyLimits.class),
+        ATTRIBUTED(35, Snapshot.NESTING_FORMAT, Attributed.class),
+        ANNOUNCE_CLOCK(36, Snapshot.NESTING_FORMAT, AnnounceClock.class),
         MALFORMED(0, 1, Malformed.class);
 
         private static final KindTable<Kind> TABLE =

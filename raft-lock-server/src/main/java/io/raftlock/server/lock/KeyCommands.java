@@ -5,6 +5,7 @@ import static io.raftlock.protocol.KeyTransaction.NO_VALUE;
 
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Action;
@@ -90,6 +91,9 @@ final class KeyCommands {
         List<@Nullable Grant> before = new ArrayList<>(names.size());
         names.forEach(name -> before.add(keyOf(name)));
         changes.forEach(change -> make(at, session, names.get(change.key()), change));
+        if (changes.isEmpty()) {
+            transaction.taken().forEach(name -> claims.reports().failed(Claim.key(name)));
+        }
         return new Outcome.Transacted(
                 new KeyResult(trueTests, !taken.isEmpty(), describe(transaction, before)));
     }
@@ -190,19 +194,7 @@ final class KeyCommands {
         String client = session.usage().name();
         switch (change.action()) {
             case TAKE -> locks.add(newKey(at, name, client, change.value(), endMillis));
-            case REPLACE ->
-                    update(
-                            name,
-                            key ->
-                                    change.value().equals(valueOf(key))
-                                            ? key.until(endMillis)
-                                            // It stays with the quota that has admitted it.
-                                            : newKey(
-                                                    at,
-                                                    key.claim().name(),
-                                                    key.toEntry().client(),
-                                                    change.value(),
-                                                    endMillis));
+            case REPLACE -> update(name, key -> replaced(at, key, change.value(), endMillis));
             case DELETE -> claims.endKey(at, Objects.requireNonNull(holdOf(name)));
             case EXPIRE -> update(name, key -> key.until(endMillis));
             case PROLONG -> update(name, key -> key.until(key.deadlineMillis() + change.millis()));
@@ -222,6 +214,15 @@ final class KeyCommands {
         }
     }
 
+    private Grant replaced(LogPosition at, Grant key, Bytes value, long endMillis) {
+        if (value.equals(valueOf(key))) {
+            return key.until(endMillis);
+        }
+        claims.reports().ended(key, HoldRecord.Outcome.REPLACED);
+        // It stays with the quota that has admitted it.
+        return newKey(at, key.claim().name(), key.toEntry().client(), value, endMillis);
+    }
+
     private void update(LockName name, UnaryOperator<Grant> change) {
         Grant hold = Objects.requireNonNull(holdOf(name));
         locks.replace(hold, change.apply(hold));
@@ -229,7 +230,10 @@ final class KeyCommands {
 
     private Grant newKey(
             LogPosition at, LockName name, String client, Bytes value, long endMillis) {
-        return Grant.key(name, claims.tokenAt(at), claims.clockMillis(), endMillis, client, value);
+        Grant key =
+                Grant.key(name, claims.tokenAt(at), claims.clockMillis(), endMillis, client, value);
+        claims.reports().granted(key.claim());
+        return key;
     }
 
     private List<KeyResult.Key> describe(KeyTransaction transaction, List<@Nullable Grant> before) {

@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -171,6 +172,7 @@ final class LockCommands {
 
     private Outcome waitFor(Session session, Claim claim, boolean queue) {
         if (!queue) {
+            claims.reports().failed(claim);
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
         }
         if (availability.isFull(claim)) {
@@ -202,6 +204,7 @@ final class LockCommands {
         if (hold != null) {
             claims.cancelHold(at, session, hold);
         } else {
+            claims.reports().failed(claim);
             claims.stopWaiting(session, claim);
             claim.names().forEach(name -> claims.admitWaiters(at, name));
         }
@@ -214,7 +217,7 @@ final class LockCommands {
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        claims.endHold(at, session, hold.claim());
+        claims.endHold(at, session, hold.claim(), HoldRecord.Outcome.RELEASED);
         return new Outcome.Released();
     }
 

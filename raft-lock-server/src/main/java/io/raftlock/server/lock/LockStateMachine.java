@@ -31,6 +31,7 @@ public final class LockStateMachine {
     private final SetPassing passing;
     private final Quotas quotas;
     private final Inventory inventory;
+    private final HoldReports reports;
     private final Claims claims;
     private final LockCommands lockCommands;
     private final SessionCommands sessionCommands;
@@ -64,16 +65,17 @@ public final class LockStateMachine {
         sessions = new Sessions(clients, footprint);
         locks = new Locks(capacity, rules, clients, footprint);
         availability = new Availability(locks);
-        recalls = new Recalls(sessions, locks, rules);
+        access = new Access(from.users());
+        reports = new HoldReports(sessions, access, locks, positionOf(from.appliedIndex()));
+        recalls = new Recalls(sessions, locks, rules, reports);
         quotas = new Quotas(from.quotas(), sessions, locks);
-        claims = new Claims(sessions, locks, recalls, budget, rules, epoch);
+        claims = new Claims(sessions, locks, recalls, budget, rules, epoch, reports);
         waits = new Waits(sessions, locks, claims, budget, rules);
         passing = new SetPassing(sessions, locks, claims, budget, rules, from.deferred());
         lockCommands = new LockCommands(locks, recalls, quotas, claims, waits, passing, rules);
         appliedIndex = from.appliedIndex();
         clockMillis = from.clockMillis();
         membership = from.membership();
-        access = new Access(from.users());
         sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
@@ -113,16 +115,23 @@ public final class LockStateMachine {
         sessionCommands.begin(clockMillis, notices);
         claims.begin(clockMillis, effect);
         budget.beginEntry();
+        reports.beginEntry(positionOf(index), clockMillis);
         for (Command command : entry.commands()) {
             LogPosition at = LogPosition.of(index, outcomes.size());
             budget.beginCommand();
             outcomes.add(apply(at, command));
+            reports.endCommand();
             passing.afterCommand(at);
         }
         long firstSpare = epoch.numberAt(LogPosition.of(index, 0)) + outcomes.size();
         recalls.entryEnded(
                 new SpareTokens(firstSpare, LogPosition.MAX_BATCH - outcomes.size()), notices);
+        reports.endEntry(positionOf(index));
         return effect;
+    }
+
+    private long positionOf(long index) {
+        return epoch.numberAt(LogPosition.of(index, 0));
     }
 
     private Outcome apply(LogPosition at, Command command) {
@@ -165,6 +174,14 @@ public final class LockStateMachine {
             case SET_MEMBERSHIP -> setMembership(at, (Command.SetMembership) command);
             case RESTART_GRACE -> sessionCommands.restartGrace(at, (Command.RestartGrace) command);
             case CHANGE_USER -> sessionCommands.changeUser(at, (Command.ChangeUser) command);
+            case ATTRIBUTED -> {
+                reports.attribute((Command.Attributed) command);
+                yield apply(at, ((Command.Attributed) command).command());
+            }
+            case ANNOUNCE_CLOCK -> {
+                reports.announce((Command.AnnounceClock) command);
+                yield new Outcome.Done();
+            }
             case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
@@ -243,6 +260,11 @@ public final class LockStateMachine {
     /** To be read like the rest of the state. */
     public Inventory inventory() {
         return inventory;
+    }
+
+    /** To be read like the rest of the state. */
+    public HoldReports reports() {
+        return reports;
     }
 
     /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */

@@ -17,14 +17,16 @@ final class Recalls {
     private final Sessions sessions;
     private final Locks locks;
     private final Rules rules;
+    private final HoldReports reports;
 
     /** Holds that have asked for spare tokens in the entry that is being applied. */
     private final List<Claim> wantTokens = new ArrayList<>();
 
-    Recalls(Sessions sessions, Locks locks, Rules rules) {
+    Recalls(Sessions sessions, Locks locks, Rules rules, HoldReports reports) {
         this.rules = rules;
         this.sessions = sessions;
         this.locks = locks;
+        this.reports = reports;
     }
 
     /** The hold gets spare tokens when the entry ends, if its client caches the lock. */
@@ -99,6 +101,7 @@ final class Recalls {
         List<Grant> holds = lock == null ? List.of() : meantBy(force, lock);
         long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : holds) {
+            reports.forcing(hold, force.reason());
             if (hold.isReservation()) {
                 // Without its secret or value, nobody can take it up or extend it, and so escape.
                 locks.replace(hold, hold.revoked(graceEndMillis));

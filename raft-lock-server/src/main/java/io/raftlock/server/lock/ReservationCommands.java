@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 
@@ -38,6 +39,7 @@ final class ReservationCommands {
             return new Outcome.Refused(ErrorCode.WRONG_KIND);
         }
         long untilMillis = Math.max(hold.minEndMillis(), clockMillis + reservedMillis);
+        claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
         session.remove(hold.claim());
         locks.replace(hold, hold.reserved(untilMillis, detach.secret(), claims.charged(session)));
         return new Outcome.Granted(hold.token(), untilMillis);
@@ -66,6 +68,7 @@ final class ReservationCommands {
         if (overQuota != null) {
             return overQuota;
         }
+        claims.reports().ended(reserved, HoldRecord.Outcome.TAKEN_UP);
         Grant grant = claims.grant(at, claim);
         locks.replace(reserved, rules.tracksHandovers() ? grant.takingUp(reserved) : grant);
         session.addHold(claim);

@@ -2,6 +2,7 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
@@ -135,13 +136,19 @@ final class SessionCommands {
             List<Session> own = before == null ? List.of() : sessions.ofUser(before.id());
             claims.denyWaits(at, access, rules.revokesPerUser() ? own : sessions.all());
         } else if (before != null && access.find(before.id()) == null) {
+            claims.reports().removing(before);
             end(at, sessions.ofUser(before.id()), EndReason.SESSION_CLOSED);
         }
         return outcome;
     }
 
     private void end(LogPosition at, List<Session> ended, EndReason reason) {
-        claims.endAll(at, ended);
+        claims.endAll(
+                at,
+                ended,
+                reason == EndReason.SESSION_EXPIRED
+                        ? HoldRecord.Outcome.SESSION_EXPIRED
+                        : HoldRecord.Outcome.SESSION_CLOSED);
         for (Session session : ended) {
             sessions.remove(session);
             notices.add(new Notice.SessionEnded(session.id(), reason));

@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
@@ -211,7 +212,7 @@ final class StoredCommands {
         if (hold == null || !hold.isReservation()) {
             return deleted(hadLatch || hadLimit);
         }
-        claims.endReservation(at, hold);
+        claims.endReservation(at, hold, HoldRecord.Outcome.FORCED);
         return new Outcome.Done();
     }
 

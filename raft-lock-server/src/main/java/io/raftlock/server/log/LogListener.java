@@ -10,6 +10,9 @@ import io.raftlock.server.lock.Snapshot;
  */
 public interface LogListener {
 
+    /** The next entry is the first of that term that this node applies. */
+    default void termBegan(long term) {}
+
     /** An entry was applied. The verdicts on its commands have been given before. */
     default void applied(long index, Applied applied) {}
 

@@ -15,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftlock.protocol.EndReason;
+import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Applied;
@@ -54,7 +55,8 @@ public final class ServerMetrics implements AutoCloseable {
     private final Map<Outcome.Kind, Counter> outcomes = new EnumMap<>(Outcome.Kind.class);
     private final Map<Notice.Kind, Counter> notices = new EnumMap<>(Notice.Kind.class);
     private final Map<EndReason, Counter> endedSessions = new EnumMap<>(EndReason.class);
-    private final Map<EndReason, Counter> lostHolds = new EnumMap<>(EndReason.class);
+    private final Map<HoldRecord.Outcome, Counter> lostHolds =
+            new EnumMap<>(HoldRecord.Outcome.class);
     private final Histogram acquires = new Histogram();
     private final Histogram holds = new Histogram();
     private final Histogram listReads = new Histogram();
@@ -165,10 +167,14 @@ public final class ServerMetrics implements AutoCloseable {
             String label = reason.name().replace("SESSION_", "");
             endedSessions.put(reason, counter("raftlock.sessions.ended", help, "reason", label));
         }
-        for (EndReason reason : List.of(EndReason.MAX_HOLD_REACHED, EndReason.FORCED)) {
-            String help = "Holds taken from live sessions while this node was the leader";
-            lostHolds.put(reason, counter("raftlock.holds.lost", help, "reason", reason.name()));
-        }
+        registerLoss(HoldRecord.Outcome.SESSION_EXPIRED, EndReason.SESSION_EXPIRED);
+        registerLoss(HoldRecord.Outcome.TIME_LIMIT, EndReason.MAX_HOLD_REACHED);
+        registerLoss(HoldRecord.Outcome.FORCED, EndReason.FORCED);
+    }
+
+    private void registerLoss(HoldRecord.Outcome outcome, EndReason label) {
+        String help = "Holds that were lost while this node was the leader";
+        lostHolds.put(outcome, counter("raftlock.holds.lost", help, "reason", label.name()));
     }
 
     private void registerStored() {
@@ -188,6 +194,14 @@ public final class ServerMetrics implements AutoCloseable {
                 "Heap of the state at which this node, as leader, refuses to add to it",
                 bytes,
                 Long::doubleValue);
+    }
+
+    /** Adds the metric of the entries that the history lacks. */
+    public void countDroppedHistory(LongSupplier entries) {
+        sinceStart(
+                "raftlock.history.dropped.entries",
+                "Log entries that the history could not record",
+                metrics -> (double) entries.getAsLong());
     }
 
     /** Adds the metrics of another part of the node. */
@@ -343,9 +357,11 @@ public final class ServerMetrics implements AutoCloseable {
         increment(notices.get(notice.kind()));
         if (notice instanceof Notice.SessionEnded ended && log.isLeading()) {
             increment(endedSessions.get(ended.reason()));
-        } else if (notice instanceof Notice.HoldEnded ended && log.isLeading()) {
-            increment(lostHolds.get(ended.reason()));
         }
+    }
+
+    public void holdLost(HoldRecord.Outcome cause) {
+        increment(lostHolds.get(cause));
     }
 
     /** Counts the time from the arrival of an acquire to its grant. For any thread. */

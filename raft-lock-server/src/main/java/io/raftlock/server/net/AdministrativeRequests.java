@@ -11,6 +11,7 @@ import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.User;
@@ -96,7 +97,10 @@ final class AdministrativeRequests {
                 frame,
                 freed,
                 whyNot,
-                call -> call.propose(command, AuditText.of(force, session)));
+                call ->
+                        call.propose(
+                                call.attributed(command, force.reason()),
+                                AuditText.of(force, session)));
     }
 
     void forceDelete(ClientConnection from, RequestFrame frame, Request.ForceDelete delete) {
@@ -195,6 +199,21 @@ final class AdministrativeRequests {
                     });
         }
 
+        /** Adds the caller and the reason for the history, if all members can read that. */
+        Command attributed(Command command, String reason) {
+            Command attributed = new Command.Attributed(by, reason, command);
+            return format.includes(attributed.requiredFormat()) ? attributed : command;
+        }
+
+        void changeUser(UserChange change) {
+            Command command = new Command.ChangeUser(change);
+            propose(
+                    change instanceof UserChange.Remove
+                            ? attributed(command, "the user was removed")
+                            : command,
+                    AuditText.of(change));
+        }
+
         /**
          * Leaves a request that concerns the nodes, not the locks, to the {@link Administration}.
          */
@@ -258,7 +277,9 @@ final class AdministrativeRequests {
             SessionId session = end.session();
             Optional<Command> closing = log.read(state -> state.closing(session));
             if (closing.isPresent()) {
-                propose(closing.get(), "ended the session " + session + because(end.reason()));
+                propose(
+                        attributed(closing.get(), end.reason()),
+                        "ended the session " + session + because(end.reason()));
             } else {
                 // Another node may lead and have the session.
                 log.confirmLeadership(
@@ -279,7 +300,11 @@ final class AdministrativeRequests {
                                 "a request must delete from 1 to %d names"
                                         .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
             } else if (canPropose(new Command.ForceDelete(names.get(0)))) {
-                ForcedDelete.propose(log, names, result -> deleted(result, delete.reason()));
+                ForcedDelete.propose(
+                        log,
+                        names,
+                        command -> attributed(command, delete.reason()),
+                        result -> deleted(result, delete.reason()));
             }
         }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** An operator's deletion of several names: a command for each, and one result for all. */
 final class ForcedDelete {
@@ -36,10 +37,16 @@ final class ForcedDelete {
      * @param names at least one
      * @param listener called once, on the thread of the last verdict
      */
-    static void propose(ReplicatedLog log, List<LockName> names, Consumer<Result> listener) {
+    static void propose(
+            ReplicatedLog log,
+            List<LockName> names,
+            UnaryOperator<Command> attribution,
+            Consumer<Result> listener) {
         ForcedDelete all = new ForcedDelete(names.size(), listener);
         for (LockName name : names) {
-            log.offer(new Command.ForceDelete(name), verdict -> all.settled(name, verdict));
+            log.offer(
+                    attribution.apply(new Command.ForceDelete(name)),
+                    verdict -> all.settled(name, verdict));
         }
         log.appendOffered();
     }

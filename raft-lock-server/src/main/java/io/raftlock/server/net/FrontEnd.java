@@ -128,6 +128,11 @@ public final class FrontEnd {
         router.inspections().reportTo(nanos);
     }
 
+    /** Sets what answers requests for the history. To be called before clients are served. */
+    public void serveHistory(HistorySource history) {
+        router.inspections().serveHistory(history);
+    }
+
     /** Writes what was added since the last call. */
     void flush() {
         router.locks().stateChanged();

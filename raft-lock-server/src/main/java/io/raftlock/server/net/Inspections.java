@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
@@ -10,7 +11,11 @@ import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -25,6 +30,7 @@ final class Inspections {
     private final Answers answers;
     private final AcquireTimes times;
     private volatile LongConsumer listReadNanos = nanos -> {};
+    private volatile HistorySource history = HistorySource.NONE;
 
     Inspections(
             ReplicatedLog log,
@@ -50,7 +56,7 @@ final class Inspections {
         log.confirmLeadership(
                 confirmed -> {
                     if (confirmed) {
-                        Response response = answer(from, frame.request(), question);
+                        Response response = answer(from, frame.request(), question, same -> same);
                         from.send(answers.fromState(frame, state -> response));
                     } else {
                         from.send(frame.callId(), answers.notLeader());
@@ -58,18 +64,54 @@ final class Inspections {
                 });
     }
 
-    private Response answer(
-            ClientConnection from, Request request, Function<View, Response> question) {
+    void serveHistory(HistorySource source) {
+        history = source;
+    }
+
+    /**
+     * Answers from the history. A follower does so only to fill the leader's gaps, and only while
+     * it hears from the leader, so that its copy of the rights is recent.
+     */
+    void history(ClientConnection from, RequestFrame frame) {
+        Request request = frame.request();
+        Consumer<Boolean> serve =
+                mayAnswer -> {
+                    CompletableFuture<Response> response =
+                            mayAnswer
+                                    ? answer(
+                                            from,
+                                            request,
+                                            view -> view.history(request),
+                                            CompletableFuture::completedFuture)
+                                    : CompletableFuture.completedFuture(answers.notLeader());
+                    CompletableFuture<Void> unused =
+                            response.thenAccept(each -> from.send(frame.callId(), each));
+                };
+        if (log.isLeading()) {
+            log.confirmLeadership(serve);
+        } else {
+            serve.accept(
+                    request instanceof Request.ReadHistory read
+                            && read.mayFollowerAnswer()
+                            && !answers.leaderAddress().isEmpty());
+        }
+    }
+
+    private <T> T answer(
+            ClientConnection from,
+            Request request,
+            Function<View, T> question,
+            Function<Response, T> refusal) {
         Caller caller = from.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
             Response.Refused objection = administration.objectionTo(inspection.secret());
             return objection == null
                     ? question.apply(new View(from, Permissions.BY_SECRET, request))
-                    : permissions.denied(caller, objection.message());
+                    : refusal.apply(permissions.denied(caller, objection.message()));
         }
         User user = permissions.user(caller);
         return user == null
-                ? permissions.denied(caller, caller.objection())
+                ? refusal.apply(permissions.denied(caller, caller.objection()))
                 : question.apply(new View(from, user, request));
     }
 
@@ -107,15 +149,41 @@ final class Inspections {
             return new Listing(log, user, clockMillis, this::waitingSince, listReadNanos);
         }
 
+        private CompletableFuture<Response> history(Request request) {
+            Response objection =
+                    request instanceof Request.ReadHistory read && !read.query().isPrefix()
+                            ? objectionToName(read.query().name())
+                            : null;
+            return objection == null
+                    ? history.ask(request, name -> user.may(Right.Action.INSPECT, name))
+                    : CompletableFuture.completedFuture(objection);
+        }
+
+        private @Nullable Response objectionToName(String name) {
+            try {
+                return objectionTo(new LockName(name));
+            } catch (IllegalArgumentException invalid) {
+                return new Response.Refused(
+                        ErrorCode.INVALID_NAME, String.valueOf(invalid.getMessage()));
+            }
+        }
+
+        private @Nullable Response objectionTo(LockName lock) {
+            return user.may(Right.Action.INSPECT, lock.value())
+                    ? null
+                    : permissions.denied(
+                            caller, RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
+        }
+
         private long waitingSince(Claim wait) {
             return showsWaits ? times.waitingSinceMillis(wait, clockMillis) : 0;
         }
 
         private Response describe(LockName lock, Function<LockDescription, Response> description) {
-            return user.may(Right.Action.INSPECT, lock.value())
+            Response objection = objectionTo(lock);
+            return objection == null
                     ? log.read(state -> description.apply(new LockDescription(state)))
-                    : permissions.denied(
-                            caller, RefusalText.mayNot(user.name(), "inspect", List.of(lock)));
+                    : objection;
         }
     }
 }

@@ -231,14 +231,12 @@ public final class RequestRouter {
                             all ->
                                     all.locksOfSession(
                                             ((Request.ListLocksOfSession) request).session()));
+            case READ_HISTORY, LIST_BUSIEST -> inspections.history(from, frame);
 
             // For administrators.
             case CHANGE_USER -> {
                 UserChange change = ((Request.ChangeUser) request).change();
-                operators.administer(
-                        from,
-                        frame,
-                        call -> call.propose(new Command.ChangeUser(change), AuditText.of(change)));
+                operators.administer(from, frame, call -> call.changeUser(change));
             }
             case SET_QUOTA -> {
                 Quota quota = ((Request.SetQuota) request).quota();

@@ -159,6 +159,10 @@ final class Samples {
                     new Command.SetQuota(
                             new Quota(Quota.Scope.CLIENT, "billing", Quota.Resource.LATCHES, 77));
             case RESTART_GRACE -> new Command.RestartGrace(1L << 55, 10_000);
+            case ATTRIBUTED ->
+                    new Command.Attributed(
+                            "alice", "hung", new Command.ForceRelease(NAME, 0x3003, 5_000, "hung"));
+            case ANNOUNCE_CLOCK -> new Command.AnnounceClock(4_000, 1_798_000_000_000L);
             case MALFORMED -> new Command.Malformed();
         };
     }

@@ -56,6 +56,7 @@ final class ApplyAdapter extends StateMachineAdapter {
     private final Failures failures;
     private final Snapshots snapshots;
     private final GroupMetrics metrics;
+    private long appliedTerm;
 
     /**
      * What the adapter needs for snapshots.
@@ -114,6 +115,10 @@ final class ApplyAdapter extends StateMachineAdapter {
         long index = entries.getIndex();
         try {
             listeners.beforeEntry(index);
+            if (entries.getTerm() != appliedTerm) {
+                appliedTerm = entries.getTerm();
+                listeners.tell(listener -> listener.termBegan(appliedTerm));
+            }
             if (entries.done() instanceof PendingEntry pending) {
                 metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());

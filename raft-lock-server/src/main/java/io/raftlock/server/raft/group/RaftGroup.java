@@ -11,6 +11,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.queue.InPlace;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.HoldObserver;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.log.Leadership;
@@ -140,6 +141,11 @@ public final class RaftGroup implements ReplicatedLog {
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
+    }
+
+    /** Sets who is told what becomes of holds. To be called before the start. */
+    public void observeHolds(HoldObserver observer) {
+        state.observeHolds(observer);
     }
 
     /**

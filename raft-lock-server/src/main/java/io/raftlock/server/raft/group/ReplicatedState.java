@@ -2,6 +2,7 @@ package io.raftlock.server.raft.group;
 
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Entry;
+import io.raftlock.server.lock.HoldObserver;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Snapshot;
@@ -22,6 +23,7 @@ final class ReplicatedState {
     private final ReentrantLock lock = new ReentrantLock();
     private final Consumer<Membership> membershipChanged;
     private LockStateMachine machine = new LockStateMachine();
+    private HoldObserver observer = HoldObserver.NONE;
 
     // Copies for health checks, which must not wait for an apply thread that is stuck.
     private volatile Membership membership = machine.membership();
@@ -34,6 +36,12 @@ final class ReplicatedState {
      */
     ReplicatedState(Consumer<Membership> membershipChanged) {
         this.membershipChanged = membershipChanged;
+    }
+
+    /** To be called before the apply thread starts. */
+    void observeHolds(HoldObserver next) {
+        observer = next;
+        machine.reports().sendTo(next);
     }
 
     // -- apply thread
@@ -52,6 +60,7 @@ final class ReplicatedState {
     /** Replaces the whole state with the snapshot. */
     void replace(Snapshot snapshot) {
         LockStateMachine fresh = new LockStateMachine(snapshot);
+        fresh.reports().sendTo(observer);
         lock.lock();
         try {
             machine = fresh;

@@ -35,6 +35,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String LOCK = "lock";
     static final String IDENTITY = "identity";
     static final String MEMBERSHIP = "membership";
+    static final String HISTORY = "history";
     static final List<String> PARTS = List.of("log", "meta", "snapshot");
 
     private final Path root;
@@ -150,6 +151,11 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("snapshot");
     }
 
+    /** Returns where the lock history is kept. A node starts whatever state that is in. */
+    public static Path history(Path root) {
+        return root.resolve(HISTORY);
+    }
+
     public boolean hasSnapshot() {
         return !isMissingOrEmpty(snapshot());
     }
@@ -196,8 +202,15 @@ public final class DataDirectory implements AutoCloseable {
             return Files.isDirectory(file) && Files.isReadable(file) && isMissingOrEmpty(file);
         }
         return name.equals(LOCK)
+                || (name.equals(HISTORY) && isHistory(file))
                 || name.equals(IDENTITY + DurableFile.DRAFT)
                 || DataFiles.isIgnored(name);
+    }
+
+    /** Someone else's directory of that name must not be taken for a damaged history. */
+    private static boolean isHistory(Path directory) {
+        return Files.isDirectory(directory)
+                && (isMissingOrEmpty(directory) || Files.exists(directory.resolve("CURRENT")));
     }
 
     static FileChannel lock(Path root) throws IOException, NodeStartException {

@@ -27,6 +27,7 @@ public final class DataFiles {
     /** Returns one of the node's files that this process has no access to, if there is one. */
     public static Optional<Path> findInaccessible(Path root) throws IOException {
         return under(root).stream()
+                .filter(file -> !file.startsWith(DataDirectory.history(root)))
                 .filter(
                         file ->
                                 !Files.isReadable(file)
@@ -39,7 +40,11 @@ public final class DataFiles {
     static List<Path> under(Path root) throws IOException {
         List<Path> found = new ArrayList<>();
         for (String name :
-                List.of(DataDirectory.LOCK, DataDirectory.IDENTITY, DataDirectory.MEMBERSHIP)) {
+                List.of(
+                        DataDirectory.LOCK,
+                        DataDirectory.IDENTITY,
+                        DataDirectory.MEMBERSHIP,
+                        DataDirectory.HISTORY)) {
             collect(root.resolve(name), found);
         }
         for (String part : DataDirectory.PARTS) {

@@ -1,0 +1,70 @@
+package io.raftlock.protocol;
+
+/**
+ * A stretch of the log from which the history lacks some or all holds. Its times are as in {@link
+ * HoldRecord}. Internal, not public API.
+ *
+ * @param afterPosition the stretch begins after this position
+ * @param lastPosition and includes this one
+ * @param count of the missing holds, or 0 if unknown
+ */
+public record HistoryGap(
+        Kind kind,
+        long afterPosition,
+        long lastPosition,
+        long fromMillis,
+        long toMillis,
+        long count) {
+
+    /** Which holds are missing. */
+    public enum Kind implements HoldRecord.Coded {
+        /** Any: the node was down, fell behind, or could not write. */
+        NOT_RECORDED(1),
+        DELETED_LOST(2),
+        DELETED_LONG(3),
+        DELETED_SHORT(4),
+        DELETED_BUSY(5),
+        /** Short holds beyond the budget. */
+        COUNTED(6),
+        /** Current holds that did not fit into the response. */
+        STILL_HELD(7);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
+    }
+
+    /** Returns the gap that spans both, with this one's kind and the given count. */
+    public HistoryGap span(HistoryGap other, long total) {
+        return new HistoryGap(
+                kind,
+                Math.min(afterPosition, other.afterPosition),
+                Math.max(lastPosition, other.lastPosition),
+                Math.min(fromMillis, other.fromMillis),
+                Math.max(toMillis, other.toMillis),
+                total);
+    }
+
+    boolean contains(HistoryGap other) {
+        return afterPosition <= other.afterPosition && other.lastPosition <= lastPosition;
+    }
+
+    boolean overlaps(HistoryGap other) {
+        return afterPosition < other.lastPosition && other.afterPosition < lastPosition;
+    }
+
+    /** Returns the part of this gap that the other, overlapping one has too. */
+    HistoryGap intersection(HistoryGap other) {
+        HistoryGap start = afterPosition >= other.afterPosition ? this : other;
+        HistoryGap end = lastPosition <= other.lastPosition ? this : other;
+        return new HistoryGap(
+                kind, start.afterPosition, end.lastPosition, start.fromMillis, end.toMillis, 0);
+    }
+}

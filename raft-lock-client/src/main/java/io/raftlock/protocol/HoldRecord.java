@@ -1,0 +1,184 @@
+package io.raftlock.protocol;
+
+import java.util.Comparator;
+import java.util.Locale;
+
+/**
+ * One hold in the history of a lock. Its times are on the cluster clock within a node, and since
+ * the epoch in a response; 0 means unknown. Internal, not public API.
+ *
+ * @param id where the hold ended in the log, or {@link Id#OPEN}
+ * @param lastToken above {@code token} if the client cached the lock
+ * @param session 0 for a key or a reservation
+ * @param user empty without authentication
+ * @param forcedBy the user who forced its end, or empty
+ * @param reason that this user gave, or empty
+ */
+public record HoldRecord(
+        Id id,
+        LockName name,
+        Kind kind,
+        long token,
+        long lastToken,
+        SessionId session,
+        ClientMetadata client,
+        String user,
+        String metadata,
+        long beganMillis,
+        long endedMillis,
+        boolean isEstimated,
+        Outcome outcome,
+        String forcedBy,
+        String reason) {
+
+    public static final Comparator<HoldRecord> NEWEST_FIRST =
+            Comparator.comparing(HoldRecord::id).thenComparingLong(HoldRecord::token).reversed();
+
+    /**
+     * Identifies a record, and is the same on all nodes.
+     *
+     * @param position of the entry that ended the hold, on the scale of fencing tokens
+     * @param ordinal among the holds that this entry ended
+     */
+    public record Id(long position, int ordinal) implements Comparable<Id> {
+        /** Of a hold that has not ended. */
+        public static final Id OPEN = new Id(Long.MAX_VALUE, 0);
+
+        /** Before all records. */
+        public static final Id START = new Id(0, 0);
+
+        /**
+         * Parses the result of {@link #toString}.
+         *
+         * @throws IllegalArgumentException if the text is anything else
+         */
+        public static Id parse(String text) {
+            if (!text.matches("[0-9]{1,19}-[0-9]{1,9}")) {
+                throw new IllegalArgumentException("not the id of a hold");
+            }
+            int dash = text.indexOf('-');
+            return new Id(
+                    Long.parseLong(text.substring(0, dash)),
+                    Integer.parseInt(text.substring(dash + 1)));
+        }
+
+        @Override
+        public int compareTo(Id other) {
+            int order = Long.compare(position, other.position);
+            return order != 0 ? order : Integer.compare(ordinal, other.ordinal);
+        }
+
+        @Override
+        public String toString() {
+            return position + "-" + ordinal;
+        }
+    }
+
+    /** An enum with a code for the protocol and the store, and a word for JSON. */
+    public interface Coded {
+        int code();
+
+        String name();
+
+        default String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /**
+         * Returns the constant with this code.
+         *
+         * @throws ProtocolException if there is none
+         */
+        static <T extends Coded> T find(T[] constants, int code) {
+            for (T each : constants) {
+                if (each.code() == code) {
+                    return each;
+                }
+            }
+            throw new ProtocolException("unknown code " + code + " in a history record");
+        }
+    }
+
+    /** How the lock was held. */
+    public enum Kind implements Coded {
+        MUTEX(1),
+        READ(2),
+        WRITE(3),
+        SEMAPHORE(4),
+        /** A key of the Redis port. */
+        KEY(5),
+        /** What remains of a hold that was detached, or that ended within its minimum hold. */
+        RESERVATION(6);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
+    }
+
+    /** Why a hold ended. */
+    public enum Outcome implements Coded {
+        HELD(0, "still held"),
+        RELEASED(1, "released"),
+        SESSION_CLOSED(2, "released, session closed"),
+        SESSION_EXPIRED(3, "session expired"),
+        TIME_LIMIT(4, "time limit reached"),
+        FORCED(5, "forced"),
+        /** A key or a reservation reached its expiry, which is a normal way for it to end. */
+        EXPIRED(6, "expired"),
+        CANCELLED(7, "cancelled before the caller got it"),
+        DETACHED(8, "detached"),
+        TAKEN_UP(9, "taken up"),
+        REPLACED(10, "overwritten with another value");
+
+        private final int code;
+        private final String text;
+
+        Outcome(int code, String text) {
+            this.code = code;
+            this.text = text;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
+
+        public String text() {
+            return text;
+        }
+
+        /** Whether the lock was taken from a holder that may still have been using it. */
+        public boolean isLoss() {
+            return this == SESSION_EXPIRED || this == TIME_LIMIT || this == FORCED;
+        }
+    }
+
+    public HoldRecord withTimes(long began, long ended, boolean estimated) {
+        return new HoldRecord(
+                id, name, kind, token, lastToken, session, client, user, metadata, began, ended,
+                estimated, outcome, forcedBy, reason);
+    }
+
+    /** Returns the lowest token that the next holder of the lock can have. */
+    public long firstTokenAfter() {
+        return Math.max(id.position(), lastToken + 1);
+    }
+
+    /** Returns the number of characters in its texts. */
+    public int textLength() {
+        return name.value().length()
+                + client.name().length()
+                + client.host().length()
+                + user.length()
+                + metadata.length()
+                + forcedBy.length()
+                + reason.length();
+    }
+}

@@ -1,0 +1,167 @@
+package io.raftlock.cli;
+
+import io.raftlock.json.HistoryJson;
+import io.raftlock.protocol.HistoryPages;
+import io.raftlock.protocol.HistoryQuery;
+import io.raftlock.protocol.HoldRecord;
+import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.ExitCode;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Shows past holds. */
+@Command(
+        name = "history",
+        description = "Shows who held a lock, when, and why each hold ended.",
+        footer = {
+            "  raft-lock history nightly --since 03:12",
+            "  raft-lock history --token 8523776      that hold, and the next one",
+            "  raft-lock history --lost --since 12h",
+            "  raft-lock history --prefix orders/ --client billing --json"
+        },
+        mixinStandardHelpOptions = true)
+final class HistoryCommand extends LeaderCommand {
+    private static final int MAX_LIMIT = 100_000;
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            converter = LockNameConverter.class,
+            description = "The lock. Default: all locks.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "All locks whose names start with this prefix.")
+    private @Nullable String prefix;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description =
+                    "Only holds that lasted until this time or later: 2h (ago), 03:12,"
+                            + " \"2026-12-30 03:12\" or 2026-12-30T03:12:00Z. Without a zone, local time.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Only holds that had begun by this time.")
+    private @Nullable String until;
+
+    @Option(
+            names = "--client",
+            paramLabel = "CLIENT",
+            description = "Only holds of this client name, host or user.")
+    private String client = "";
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "The hold with this fencing token, and the next hold of its lock.")
+    private @Nullable Long token;
+
+    @Option(
+            names = "--lost",
+            description = "Only lost holds: session expired, time limit reached, or forced.")
+    private boolean isLostOnly;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Show only the newest N holds that have ended. Default: 100.")
+    private int limit = 100;
+
+    @Override
+    int run(LeaderCalls leader) throws InterruptedException {
+        TimeText times = new TimeText(ZonedDateTime.now(ZoneId.systemDefault()));
+        HistoryQuery query = query(times);
+        Response.History history = read(leader, query);
+        if (output.isJson()) {
+            output.printIfJson(HistoryJson.page(history));
+        } else {
+            new HistoryText(query, times).lines(history).forEach(output.out()::println);
+        }
+        return ExitCode.OK;
+    }
+
+    private HistoryQuery query(TimeText times) {
+        require(name == null || prefix == null, "found NAME and --prefix, expected only one");
+        require(
+                limit >= 1 && limit <= MAX_LIMIT,
+                "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
+        require(token == null || token > 0, "--token: found " + token + ", expected at least 1");
+        long sinceMillis = since == null ? 0 : times.parse("--since", since);
+        long untilMillis = until == null ? 0 : times.parse("--until", until);
+        require(
+                untilMillis == 0 || untilMillis >= sinceMillis,
+                "--until (%s) is before --since (%s): swap them, or give dates"
+                        .formatted(times.format(untilMillis), times.format(sinceMillis)));
+        String start = prefix == null ? "" : prefix;
+        return new HistoryQuery(
+                name == null ? fitting("--prefix", start, ProtocolLimits.MAX_NAME_BYTES) : name,
+                name == null,
+                sinceMillis,
+                untilMillis,
+                fitting("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
+                token == null ? 0 : token,
+                isLostOnly);
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new CommandException(ExitCode.CANNOT_START, otherwise);
+        }
+    }
+
+    /** Reads pages up to the limit, and returns them as one. */
+    private Response.History read(LeaderCalls leader, HistoryQuery query)
+            throws InterruptedException {
+        String secret = cluster.adminSecretIfAny();
+        Set<HoldRecord> holds = new LinkedHashSet<>();
+        Response.History first = null;
+        Response.History page = null;
+        int ended = 0;
+        do {
+            HoldRecord.Id cursor = page == null ? HoldRecord.Id.OPEN : page.cursor();
+            page =
+                    page(
+                            leader,
+                            new Request.ReadHistory(secret, query, cursor, limit - ended, false));
+            first = first == null ? page : HistoryPages.withGapsOf(first, page);
+            for (HoldRecord hold : page.holds()) {
+                ended += holds.add(hold) && hold.outcome() != HoldRecord.Outcome.HELD ? 1 : 0;
+            }
+        } while (!page.isLast() && ended < limit);
+        return new Response.History(
+                first.nodeId(),
+                first.nowMillis(),
+                first.position(),
+                holds.stream().sorted(HoldRecord.NEWEST_FIRST).toList(),
+                first.gaps(),
+                page.cursor(),
+                first.otherNodes());
+    }
+
+    private static Response.History page(LeaderCalls leader, Request.ReadHistory request)
+            throws InterruptedException {
+        Response.History page = leader.ask(request, Response.History.class);
+        for (Response other :
+                leader.askOthers(HistoryPages.nodesToAsk(page), request.forFollower())) {
+            page = HistoryPages.complete(page, other, request.most());
+        }
+        return page;
+    }
+}

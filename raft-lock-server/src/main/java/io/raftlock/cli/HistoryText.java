@@ -1,0 +1,97 @@
+package io.raftlock.cli;
+
+import io.raftlock.json.HistoryJson;
+import io.raftlock.protocol.HistoryQuery;
+import io.raftlock.protocol.HoldRecord;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.config.PrintableText;
+import io.raftlock.server.history.LossLog;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Past holds as a table, oldest first, followed by what it does not cover. */
+record HistoryText(HistoryQuery query, TimeText times) {
+    private static final String ESTIMATE = "~";
+
+    List<String> lines(Response.History history) {
+        List<String> lines = new ArrayList<>();
+        if (history.holds().isEmpty()) {
+            lines.add("no holds found");
+        } else {
+            lines.addAll(table(history));
+        }
+        lines.add("");
+        lines.add(
+                "Times are in %s.%s"
+                        .formatted(
+                                times.now().getZone(),
+                                history.holds().stream().anyMatch(HoldRecord::isEstimated)
+                                        ? " Those with " + ESTIMATE + " are estimates."
+                                        : ""));
+        if (!history.isLast()) {
+            lines.add("There may be older holds: raise --limit, or give --until.");
+        }
+        if (query.isPrefix() && query.token() == 0 && !query.isLostOnly()) {
+            lines.add("Current holders are shown only for a NAME; see raft-lock locks.");
+        }
+        history.gaps().forEach(gap -> lines.add(HistoryJson.explain(gap, times::format)));
+        return lines;
+    }
+
+    private List<String> table(Response.History history) {
+        List<String> header =
+                List.of("LOCK", "TOKEN", "BEGAN", "ENDED", "HELD", "OUTCOME", "HOLDER");
+        // The name of a single lock would only repeat the command.
+        int first = query.isPrefix() ? 0 : 1;
+        TextTable table = new TextTable(header.subList(first, header.size()), List.of("HELD"));
+        for (int at = history.holds().size() - 1; at >= 0; at--) {
+            table.add(row(history.holds().get(at), history).subList(first, header.size()));
+        }
+        return table.lines();
+    }
+
+    private List<String> row(HoldRecord hold, Response.History history) {
+        long endMillis =
+                hold.outcome() == HoldRecord.Outcome.HELD
+                        ? history.nowMillis()
+                        : hold.endedMillis();
+        return List.of(
+                LockText.name(hold.name()),
+                hold.token() + (hold.lastToken() > hold.token() ? ".." + hold.lastToken() : ""),
+                time(hold, hold.beganMillis()),
+                time(hold, hold.endedMillis()),
+                hold.beganMillis() == 0 ? LockText.NONE : duration(endMillis - hold.beganMillis()),
+                (hold.outcome().isLoss() ? "LOST, " : "") + hold.outcome().text(),
+                holder(hold)
+                        + (hold.forcedBy().isEmpty() && hold.reason().isEmpty()
+                                ? ""
+                                : "; " + LossLog.cause(hold)));
+    }
+
+    private static String duration(long millis) {
+        return millis < 1_000 ? Math.max(0, millis) + "ms" : LockText.time(millis);
+    }
+
+    private String time(HoldRecord hold, long epochMillis) {
+        return epochMillis == 0
+                ? LockText.NONE
+                : (hold.isEstimated() ? ESTIMATE : "") + times.format(epochMillis);
+    }
+
+    private static String holder(HoldRecord hold) {
+        String client = PrintableText.quoted(hold.client().name());
+        String process = LockText.client(hold.client()) + " (session " + hold.session() + ")";
+        String holder =
+                switch (hold.kind()) {
+                    case MUTEX -> process + (hold.lastToken() > hold.token() ? ", cached" : "");
+                    case READ, WRITE, SEMAPHORE -> process + ", " + hold.kind().word();
+                    case KEY -> "a Redis key of " + client;
+                    case RESERVATION -> "a reservation of " + client;
+                };
+        boolean hasMetadata = !hold.metadata().isEmpty() && hold.kind() != HoldRecord.Kind.KEY;
+        return holder
+                + (hold.user().isEmpty() ? "" : ", user " + PrintableText.quoted(hold.user()))
+                + (hasMetadata ? ", metadata " + PrintableText.quoted(hold.metadata()) : "");
+    }
+}

@@ -1,0 +1,168 @@
+package io.raftlock.server;
+
+import io.raftlock.protocol.HoldRecord;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.config.NodeConfig;
+import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.history.LockHistory;
+import io.raftlock.server.history.LossLog;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.HoldObserver;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.log.LeaderLog;
+import io.raftlock.server.log.LogListener;
+import io.raftlock.server.metrics.ServerMetrics;
+import io.raftlock.server.net.HistorySource;
+import io.raftlock.server.raft.group.RaftGroup;
+import io.raftlock.server.raft.storage.DataDirectory;
+import io.raftlock.server.session.NodeClock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Connects the history to the node. Lost holds are logged and counted even if it is switched off.
+ * The apply thread calls it as observer and listener.
+ */
+final class NodeHistory implements HoldObserver, LogListener, HistorySource, AutoCloseable {
+    /** More than the store can grow between two checks of the disk. */
+    private static final long DISK_MARGIN_BYTES = 64 << 20;
+
+    private final ServerMetrics metrics;
+    private final LossLog losses = new LossLog();
+    private final @Nullable LockHistory history;
+    private final HoldObserver observer;
+    private boolean isLeading;
+
+    NodeHistory(NodeConfig config, RaftGroup group, NodeClock clock, ServerMetrics metrics) {
+        this.metrics = metrics;
+        history =
+                config.history().isEnabled()
+                        ? new LockHistory(
+                                new Facts(config.server(), group, clock),
+                                DataDirectory.history(config.server().dataDir()),
+                                config.history().sizeBytes(),
+                                config.history().retention(),
+                                System::currentTimeMillis)
+                        : null;
+        observer = history == null ? HoldObserver.NONE : history.observer();
+        metrics.countDroppedHistory(history == null ? () -> 0 : history::droppedEntries);
+    }
+
+    private record Facts(ServerConfig config, RaftGroup group, NodeClock clock)
+            implements LockHistory.Node {
+        @Override
+        public String id() {
+            return config.nodeId();
+        }
+
+        @Override
+        public LeaderLog log() {
+            return group;
+        }
+
+        @Override
+        public String clusterId() {
+            return group.view().clusterId();
+        }
+
+        @Override
+        public List<String> otherNodes() {
+            return group.view().members().stream()
+                    .filter(Response.MemberView::isReachable)
+                    .map(view -> view.member().addresses())
+                    .filter(member -> !member.id().equals(id()))
+                    .map(member -> member.client())
+                    .toList();
+        }
+
+        @Override
+        public boolean isDiskLow() {
+            long freeBytes = group.diskSpace().freeBytes();
+            return freeBytes >= 0 && freeBytes < config.limits().lowDiskBytes() + DISK_MARGIN_BYTES;
+        }
+
+        @Override
+        public long clusterMillis() {
+            return clock.clusterMillis();
+        }
+    }
+
+    void start() {
+        if (history != null) {
+            history.start();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Response> ask(Request request, Predicate<String> isVisible) {
+        return history == null
+                ? HistorySource.NONE.ask(request, isVisible)
+                : history.ask(request, isVisible);
+    }
+
+    @Override
+    public void granted(LockName name) {
+        observer.granted(name);
+    }
+
+    @Override
+    public void failed(LockName name) {
+        observer.failed(name);
+    }
+
+    /** Only the leader reports a loss, so that a node which replays its log does not repeat it. */
+    @Override
+    public void ended(HoldRecord hold) {
+        observer.ended(hold);
+        if (isLeading && hold.outcome().isLoss()) {
+            metrics.holdLost(hold.outcome());
+            losses.lost(hold, System.nanoTime());
+        }
+    }
+
+    @Override
+    public void clockAnnounced(Command.AnnounceClock clock) {
+        observer.clockAnnounced(clock);
+    }
+
+    @Override
+    public void entryApplied(long previous, long position, long clockMillis) {
+        observer.entryApplied(previous, position, clockMillis);
+    }
+
+    @Override
+    public void termBegan(long term) {
+        if (history != null) {
+            history.termBegan(term);
+        }
+    }
+
+    @Override
+    public void leaderStarted(long term, Snapshot state) {
+        isLeading = true;
+        if (history != null) {
+            history.leaderStarted(term, state.clockMillis());
+        }
+    }
+
+    @Override
+    public void leaderStopped() {
+        isLeading = false;
+        if (history != null) {
+            history.leaderStopped();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (history != null) {
+            history.close();
+        }
+    }
+}

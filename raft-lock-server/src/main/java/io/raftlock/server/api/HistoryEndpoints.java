@@ -1,0 +1,150 @@
+package io.raftlock.server.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.json.HistoryJson;
+import io.raftlock.protocol.HistoryPages;
+import io.raftlock.protocol.HistoryQuery;
+import io.raftlock.protocol.HoldRecord;
+import io.raftlock.protocol.LockActivity;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.Link;
+import io.raftlock.server.wire.FileDescriptors;
+
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/** Shows past holds and the busiest locks. Owned by the API's thread. */
+final class HistoryEndpoints {
+    private static final int DEFAULT_HOLDS = 100;
+    private static final int MAX_HOLDS = 1_000;
+    private static final int DEFAULT_LOCKS = 10;
+    private static final int MAX_LOCKS = 100;
+    private static final Pattern BOOLEAN = Pattern.compile("true|false");
+
+    private final Gateway gateway;
+    private final Connector connector;
+
+    HistoryEndpoints(Gateway gateway, Connector connector) {
+        this.gateway = gateway;
+        this.connector = connector;
+    }
+
+    List<Endpoint> all() {
+        return List.of(
+                Endpoint.get(
+                        "/v1/history",
+                        this::history,
+                        "name",
+                        "prefix",
+                        "since",
+                        "until",
+                        "client",
+                        "token",
+                        "lost",
+                        "cursor",
+                        "limit"),
+                Endpoint.get("/v1/top", this::top, "by", "prefix", "limit"));
+    }
+
+    private CompletableFuture<ObjectNode> history(Call call) {
+        Fields fields = call.fields();
+        Request.ReadHistory request =
+                new Request.ReadHistory(
+                        call.caller().adminSecret(),
+                        query(fields),
+                        cursor(fields),
+                        (int) fields.number("limit", 1, MAX_HOLDS, DEFAULT_HOLDS),
+                        false);
+        return gateway.ask(call.caller(), request)
+                .thenCompose(page -> complete((Response.History) page, call.caller(), request))
+                .thenApply(HistoryJson::page);
+    }
+
+    private CompletableFuture<Response.History> complete(
+            Response.History page, HttpCaller caller, Request.ReadHistory request) {
+        CompletableFuture<Response.History> result = CompletableFuture.completedFuture(page);
+        for (String address : HistoryPages.nodesToAsk(page)) {
+            // A client certificate cannot be forwarded.
+            if (caller.certificateName().isEmpty() && FileDescriptors.Use.GATEWAY.tryTake()) {
+                Link link = connector.toNode(address, caller);
+                CompletableFuture<Response> other =
+                        link.welcome()
+                                .thenCompose(welcome -> link.ask(request.forFollower()))
+                                .whenComplete((response, failure) -> link.close());
+                result =
+                        result.thenCombine(
+                                other,
+                                (own, theirs) ->
+                                        HistoryPages.complete(own, theirs, request.most()));
+            }
+        }
+        return result;
+    }
+
+    private static HistoryQuery query(Fields fields) {
+        if (fields.has("name") && fields.has("prefix")) {
+            throw ApiError.malformed("found \"name\" and \"prefix\", expected at most one of them");
+        }
+        long since = time(fields, "since");
+        long until = time(fields, "until");
+        if (until != 0 && until < since) {
+            throw Fields.wrong("until", "no earlier than \"since\"");
+        }
+        return new HistoryQuery(
+                fields.has("name") ? fields.name().value() : fields.text("prefix", ""),
+                !fields.has("name"),
+                since,
+                until,
+                fields.text("client", ""),
+                fields.has("token") ? fields.token() : 0,
+                fields.has("lost")
+                        && Boolean.parseBoolean(fields.matching("lost", BOOLEAN, "true or false")));
+    }
+
+    private static long time(Fields fields, String field) {
+        if (!fields.has(field)) {
+            return 0;
+        }
+        try {
+            // In a query string, an unescaped plus sign arrives as a space.
+            String text = fields.text(field).replace(' ', '+');
+            return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException invalid) {
+            throw Fields.wrong(field, "a time with its zone, such as 2026-12-30T03:12:00Z");
+        }
+    }
+
+    private static HoldRecord.Id cursor(Fields fields) {
+        String cursor = fields.text("cursor", "");
+        try {
+            return cursor.isEmpty() ? HoldRecord.Id.OPEN : HoldRecord.Id.parse(cursor);
+        } catch (IllegalArgumentException invalid) {
+            throw Fields.wrong("cursor", "the cursor of the previous page");
+        }
+    }
+
+    private CompletableFuture<ObjectNode> top(Call call) {
+        Fields fields = call.fields();
+        String word = fields.text("by", LockActivity.Measure.GRANTS.word());
+        LockActivity.Measure by =
+                Arrays.stream(LockActivity.Measure.values())
+                        .filter(measure -> measure.word().equals(word))
+                        .findFirst()
+                        .orElseThrow(() -> Fields.wrong("by", "grants, failed-tries or waiting"));
+        Request request =
+                new Request.ListBusiest(
+                        call.caller().adminSecret(),
+                        fields.text("prefix", ""),
+                        by,
+                        (int) fields.number("limit", 1, MAX_LOCKS, DEFAULT_LOCKS));
+        return gateway.ask(call.caller(), request)
+                .thenApply(busiest -> HistoryJson.busiest((Response.Busiest) busiest));
+    }
+}

@@ -1,0 +1,124 @@
+package io.raftlock.server.history;
+
+import io.raftlock.protocol.LockActivity;
+import io.raftlock.protocol.LockActivity.Measure;
+import io.raftlock.protocol.LockName;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Counts the activity of locks over the last minutes. When a table is full, it keeps only the
+ * leaders by each measure, so counts can be too low but never too high. Owned by the history
+ * thread.
+ */
+final class BusyLocks {
+    static final long WINDOW_MILLIS = 300_000;
+    static final int MAX_NAMES = 1_024;
+
+    /** By each measure, when a table is pruned. */
+    static final int KEPT_NAMES = 128;
+
+    private static final long SLICE_MILLIS = 30_000;
+
+    /** A table for each slice of the window, by the time at which the slice begins. */
+    private final TreeMap<Long, Map<LockName, Counts>> slices = new TreeMap<>();
+
+    private static final class Counts {
+        long grants;
+        long failedTries;
+        long waitedMillis;
+
+        LockActivity of(LockName name) {
+            return new LockActivity(name, grants, failedTries, waitedMillis);
+        }
+    }
+
+    /** Counts the grants and failed tries of an entry that was appended at that time. */
+    void count(AppliedEntry entry, long atMillis, long nowMillis) {
+        if (atMillis > nowMillis - WINDOW_MILLIS) {
+            Map<LockName, Counts> table = table(Math.min(atMillis, nowMillis), nowMillis);
+            entry.granted.forEach(name -> counts(table, name).grants++);
+            entry.failed.forEach(name -> counts(table, name).failedTries++);
+        }
+    }
+
+    void waited(LockName name, long millis, long nowMillis) {
+        counts(table(nowMillis, nowMillis), name).waitedMillis += millis;
+    }
+
+    private Map<LockName, Counts> table(long atMillis, long nowMillis) {
+        long start = atMillis - atMillis % SLICE_MILLIS;
+        Map<LockName, Counts> table = slices.get(start);
+        if (table == null) {
+            forgetOld(nowMillis);
+            table = new HashMap<>();
+            slices.put(start, table);
+        }
+        return table;
+    }
+
+    /** Also forgets the future, in case the wall clock was set back. */
+    private void forgetOld(long nowMillis) {
+        slices.headMap(nowMillis - WINDOW_MILLIS - SLICE_MILLIS, true).clear();
+        slices.tailMap(nowMillis, false).clear();
+    }
+
+    private static Counts counts(Map<LockName, Counts> table, LockName name) {
+        Counts counts = table.get(name);
+        if (counts == null) {
+            if (table.size() >= MAX_NAMES) {
+                prune(table);
+            }
+            counts = new Counts();
+            table.put(name, counts);
+        }
+        return counts;
+    }
+
+    private static void prune(Map<LockName, Counts> table) {
+        long grants = threshold(table.values().stream().mapToLong(each -> each.grants).toArray());
+        long failed =
+                threshold(table.values().stream().mapToLong(each -> each.failedTries).toArray());
+        long waited =
+                threshold(table.values().stream().mapToLong(each -> each.waitedMillis).toArray());
+        table.values()
+                .removeIf(
+                        each ->
+                                each.grants <= grants
+                                        && each.failedTries <= failed
+                                        && each.waitedMillis <= waited);
+    }
+
+    /** Returns a value that at most {@link #KEPT_NAMES} exceed. */
+    private static long threshold(long[] values) {
+        Arrays.sort(values);
+        return values[values.length - 1 - KEPT_NAMES];
+    }
+
+    List<LockActivity> top(Predicate<LockName> isWanted, Measure by, int most, long nowMillis) {
+        forgetOld(nowMillis);
+        Map<LockName, Counts> sums = new HashMap<>();
+        for (Map<LockName, Counts> table : slices.values()) {
+            table.forEach(
+                    (name, counts) -> {
+                        Counts sum = sums.computeIfAbsent(name, none -> new Counts());
+                        sum.grants += counts.grants;
+                        sum.failedTries += counts.failedTries;
+                        sum.waitedMillis += counts.waitedMillis;
+                    });
+        }
+        List<LockActivity> locks = new ArrayList<>();
+        sums.forEach((name, sum) -> locks.add(sum.of(name)));
+        return locks.stream()
+                .filter(lock -> by.of(lock) > 0 && isWanted.test(lock.name()))
+                .sorted(by.highestFirst())
+                .limit(most)
+                .toList();
+    }
+}

@@ -1,0 +1,95 @@
+package io.raftlock.server.history;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the store open. After a failure it tries again later, and it replaces a store that is
+ * damaged or belongs to another cluster. Owned by the history thread.
+ */
+final class StoreKeeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreKeeper.class);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Path directory;
+    private final long sizeBytes;
+    private @Nullable Recorder recorder;
+    private long retryNanos = System.nanoTime();
+    private boolean hasFailed;
+
+    StoreKeeper(Path directory, long sizeBytes) {
+        this.directory = directory;
+        this.sizeBytes = sizeBytes;
+    }
+
+    /** Returns the recorder, or null if the store is closed. */
+    @Nullable Recorder current() {
+        return recorder;
+    }
+
+    /** Opens the store if it is closed and a retry is due, and checks whose it is. */
+    void open(String clusterId) throws IOException {
+        if (recorder == null && System.nanoTime() - retryNanos >= 0) {
+            try {
+                recorder = Recorder.open(directory, sizeBytes);
+            } catch (DamagedStoreException damage) {
+                replace("is damaged (" + damage.getMessage() + ")");
+            }
+        }
+        if (recorder != null && !recorder.claimFor(clusterId)) {
+            replace("belongs to another cluster");
+        }
+    }
+
+    private void replace(String why) throws IOException {
+        LOG.warn("the history in {} {}: starting an empty one", directory, why);
+        close();
+        HoldStore.delete(directory);
+        recorder = Recorder.open(directory, sizeBytes);
+    }
+
+    void succeeded() {
+        if (hasFailed) {
+            hasFailed = false;
+            LOG.info("recording history again");
+        }
+    }
+
+    /** Closes the store, which loses what was not committed. */
+    void failed(Throwable failure) {
+        close();
+        retryNanos = System.nanoTime() + RETRY_NANOS;
+        if (failure instanceof DamagedStoreException) {
+            try {
+                replace("is damaged (" + failure.getMessage() + ")");
+                return;
+            } catch (IOException again) {
+                failure.addSuppressed(again);
+            }
+        }
+        paused(failure.toString());
+        LOG.debug("the history failed", failure);
+    }
+
+    /** Logs the first cause of each outage. */
+    void paused(String why) {
+        if (!hasFailed) {
+            hasFailed = true;
+            LOG.warn("cannot record history in {} ({}): locks are not affected", directory, why);
+        }
+    }
+
+    @Override
+    public void close() {
+        Recorder open = recorder;
+        recorder = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,18 @@
+/**
+ * The history of holds, and the busiest locks. Internal, not public API.
+ *
+ * <p>Each node derives its history from the entries that it applies. It is not replicated state,
+ * and no lock ever waits for it. The apply thread fills the {@code EntryQueue}; everything else
+ * runs on the thread of {@link io.raftlock.server.history.LockHistory}:
+ *
+ * <ul>
+ *   <li>{@code Recorder} writes the holds that {@code Admission} keeps to the {@code HoldStore},
+ *       and notes in {@code Gaps} what it could not keep.
+ *   <li>{@code ClockAnnouncer} and {@code WallClock} turn cluster times into times of day.
+ *   <li>{@code Search} and {@code BusyLocks} answer requests.
+ * </ul>
+ */
+@NullMarked
+package io.raftlock.server.history;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Answers requests for past holds and the busiest locks. For use by any thread; never blocks. */
+public interface HistorySource {
+    HistorySource NONE =
+            (request, isVisible) ->
+                    CompletableFuture.completedFuture(
+                            new Response.Refused(
+                                    ErrorCode.CHANGE_REFUSED,
+                                    "the history is switched off on the leader: set"
+                                            + " history.size-mib above 0 on all nodes"));
+
+    /**
+     * Returns the response, which never fails.
+     *
+     * @param isVisible whether the caller may inspect the lock with that name
+     */
+    CompletableFuture<Response> ask(Request request, Predicate<String> isVisible);
+}
