@@ -71,3 +71,8 @@ limits:
 snapshot:
   interval: 5m
   margin: 1000
+
+# Past holds, for "raft-lock history". A size of 0 switches the history off.
+history:
+  size-mib: 256
+  retention: 7d

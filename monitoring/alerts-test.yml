@@ -174,6 +174,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raftlock_holds_lost_total{job="locks", instance="n1", reason="session_expired"}', values: 0x20 1x20}
+      - {series: 'raftlock_holds_lost_total{job="locks", instance="n1", reason="forced"}', values: 3x40}
+    alert_rule_test:
+      - {alertname: RaftLockHoldsLost, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockHoldsLost
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, reason: session_expired}
+            exp_annotations:
+              summary: A client of locks has lost a lock (session_expired), so run raft-lock history --lost to see which.
+      - {alertname: RaftLockHoldsLost, eval_time: 40m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - {series: 'raftlock_longest_queue{job="locks", instance="n1"}', values: 100x20 101x20}
       - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
     alert_rule_test:

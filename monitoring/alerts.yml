@@ -156,6 +156,12 @@ groups:
         annotations:
           summary: "More than three sessions of {{ $labels.job }} have expired in 10 minutes, so look for clients that crash, pause or are cut off."
 
+      - alert: RaftLockHoldsLost
+        expr: sum by (job, namespace, reason) (increase(raftlock_holds_lost_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A client of {{ $labels.job }} has lost a lock ({{ $labels.reason }}), so run raft-lock history --lost to see which."
+
       - alert: RaftLockLongQueue
         expr: max by (job, namespace) (raftlock_longest_queue and raftlock_leading == 1) > 100
         for: 10m

@@ -336,6 +336,36 @@ class GoldenFramesTest {
         request("request.caller_left", new Request.CallerLeft(session, 7));
         request("request.finalize_upgrade", new Request.FinalizeUpgrade("s"));
         response("response.progress", new Response.Progress("why", 0x0102L, List.of("n2"), 7));
+        HoldRecord.Id id = new HoldRecord.Id(0x5000, 1);
+        HistoryQuery query = new HistoryQuery("o", true, 1, 2, "c", 3, true);
+        request("request.read_history", new Request.ReadHistory("s", query, id, 100, false));
+        request(
+                "request.list_busiest",
+                new Request.ListBusiest("s", "o", LockActivity.Measure.WAITING, 10));
+        HoldRecord past =
+                new HoldRecord(
+                        id,
+                        NAME,
+                        HoldRecord.Kind.WRITE,
+                        4,
+                        5,
+                        session,
+                        new ClientMetadata("c", "h", 6),
+                        "u",
+                        "m",
+                        7,
+                        8,
+                        true,
+                        HoldRecord.Outcome.FORCED,
+                        "by",
+                        "why");
+        HistoryGap gap = new HistoryGap(HistoryGap.Kind.COUNTED, 1, 2, 3, 4, 5);
+        response(
+                "response.history",
+                new Response.History("n", 9, 10, List.of(past), List.of(gap), id, List.of("c:2")));
+        response(
+                "response.busiest",
+                new Response.Busiest("n", 300_000, List.of(new LockActivity(NAME, 1, 2, 3))));
         request("request.describe_cluster", new Request.DescribeCluster());
         Response.Member voter =
                 new Response.Member(new MemberAddresses("n", "r:1", "c:2"), MemberState.VOTER);

@@ -191,6 +191,40 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Graph"}}}
         4XX: {$ref: "#/components/responses/Refused"}
         5XX: {$ref: "#/components/responses/Unsettled"}
+  /v1/history:
+    get:
+      operationId: readHistory
+      summary: List past holds, newest first
+      parameters:
+        - {name: name, in: query, description: "Also lists the lock's current holds. Not together with prefix", schema: {$ref: "#/components/schemas/Name"}}
+        - $ref: "#/components/parameters/prefix"
+        - {name: since, in: query, description: Holds that lasted until this time or later, schema: {type: string, format: date-time}}
+        - {name: until, in: query, description: Holds that had begun by this time, schema: {type: string, format: date-time}}
+        - {name: client, in: query, description: "A client name, host or user", schema: {$ref: "#/components/schemas/Text"}}
+        - {name: token, in: query, description: "The hold with this token, and the next hold of its lock", schema: {$ref: "#/components/schemas/Token"}}
+        - {name: lost, in: query, description: Only lost holds, schema: {type: boolean, default: false}}
+        - $ref: "#/components/parameters/cursor"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: Done
+          content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}
+        4XX: {$ref: "#/components/responses/Refused"}
+        5XX: {$ref: "#/components/responses/Unsettled"}
+  /v1/top:
+    get:
+      operationId: listBusiest
+      summary: List the busiest locks of the last minutes
+      parameters:
+        - {name: by, in: query, schema: {type: string, enum: [grants, failed-tries, waiting], default: grants}}
+        - $ref: "#/components/parameters/prefix"
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 10}}
+      responses:
+        "200":
+          description: Done
+          content: {application/json: {schema: {$ref: "#/components/schemas/Busiest"}}}
+        4XX: {$ref: "#/components/responses/Refused"}
+        5XX: {$ref: "#/components/responses/Unsettled"}
   /v1/force-release:
     post:
       operationId: forceRelease
@@ -508,6 +542,68 @@ components:
       properties:
         locks: {type: array, items: {$ref: "#/components/schemas/Lock"}}
         complete: {type: boolean, description: "False if more locks may have waiters"}
+    Time: {type: [string, "null"], format: date-time, description: "Null if unknown, or if it has not come"}
+    PastHold:
+      type: object
+      required: [name, kind, token, lastToken, cached, session, client, user, metadata, began, ended, estimated, outcome, lost, forcedBy, reason, message]
+      additionalProperties: true
+      properties:
+        name: {$ref: "#/components/schemas/Name"}
+        kind: {type: string, description: "mutex, read, write, semaphore, key (of the Redis port) or reservation"}
+        token: {$ref: "#/components/schemas/Token"}
+        lastToken: {$ref: "#/components/schemas/Token", description: "Above token if the client cached the lock"}
+        cached: {type: boolean}
+        session: {type: [string, "null"], description: "Null for a key or a reservation"}
+        client: {$ref: "#/components/schemas/Client"}
+        user: {type: [string, "null"]}
+        metadata: {type: string}
+        began: {$ref: "#/components/schemas/Time"}
+        ended: {$ref: "#/components/schemas/Time"}
+        estimated: {type: boolean, description: "Whether the times are estimates"}
+        outcome:
+          type: string
+          description: "held, released, session-closed, session-expired, time-limit, forced, expired, cancelled, detached, taken-up or replaced"
+        lost: {type: boolean, description: "True for session-expired, time-limit and forced"}
+        forcedBy: {type: [string, "null"]}
+        reason: {type: [string, "null"]}
+        message: {type: string, description: "The outcome, for people"}
+    Gap:
+      type: object
+      required: [kind, from, to, count, message]
+      additionalProperties: true
+      properties:
+        kind: {type: string, description: "not-recorded, deleted-lost, deleted-long, deleted-short, deleted-busy, counted or still-held"}
+        from: {$ref: "#/components/schemas/Time"}
+        to: {$ref: "#/components/schemas/Time"}
+        count: {type: integer, format: int64, description: "Of the missing holds of all locks, or 0 if unknown"}
+        message: {type: string}
+    History:
+      type: object
+      required: [node, now, holds, gaps, cursor]
+      additionalProperties: true
+      properties:
+        node: {type: string}
+        now: {$ref: "#/components/schemas/Time"}
+        holds: {type: array, items: {$ref: "#/components/schemas/PastHold"}}
+        gaps: {type: array, items: {$ref: "#/components/schemas/Gap"}, description: "What the history lacks for this query"}
+        cursor: {$ref: "#/components/schemas/Cursor"}
+    BusyLock:
+      type: object
+      required: [name, grants, failedTries, waitedMillis]
+      additionalProperties: true
+      properties:
+        name: {$ref: "#/components/schemas/Name"}
+        grants: {type: integer, format: int64}
+        failedTries: {type: integer, format: int64, description: "Includes waits that were given up"}
+        waitedMillis: {type: integer, format: int64, description: "By all waiters together"}
+    Busiest:
+      type: object
+      required: [node, windowMillis, locks]
+      additionalProperties: true
+      properties:
+        node: {type: string}
+        windowMillis: {type: integer, format: int64}
+        locks: {type: array, items: {$ref: "#/components/schemas/BusyLock"}}
     Session:
       type: object
       required: [id, client, user, ttlMillis, silentMillis, holds, waits]
