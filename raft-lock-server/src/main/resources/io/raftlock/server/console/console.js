@@ -2,22 +2,25 @@
 //
 // A page has title(parameters), load(parameters) and render(loaded, parameters, caller). It may have
 // frame(content, node), for what it can show without a leader, and alerts(loaded), for the top of the page.
+// History is refreshed less often: a whole page that isHistory, or a page's past, with a load and render of its own.
 
 import { get, isSignedIn, query, signOut } from './api.js';
 import { act, askToSignIn, signInButton } from './dialogs.js';
 import { byId, show } from './dom.js';
 import { sentence, timeOfDay } from './format.js';
 import { graph } from './graph.js';
+import { history } from './history.js';
 import { lock, locks } from './locks.js';
 import { allClear, overview, trouble } from './overview.js';
-import { banner, card, empty, pager } from './parts.js';
+import { banner, card, empty, lockAddress, pager } from './parts.js';
 import { moveCursor } from './plot.js';
 import { session } from './session.js';
 import { sessions } from './sessions.js';
 
 const REFRESH_MILLIS = 2_000;
+const HISTORY_REFRESH_MILLIS = 5_000;
 const HISTORY_MILLIS = 15 * 60_000;
-const PAGES = new Map(Object.entries({ locks, lock, sessions, session, graph }));
+const PAGES = new Map(Object.entries({ locks, lock, sessions, session, graph, history }));
 const SECTIONS = new Map([
     [lock, 'locks'],
     [session, 'sessions'],
@@ -32,11 +35,13 @@ class Feed {
     failure = null;
     updatedMillis = 0;
     #ask;
+    #intervalMillis;
     #round = 0;
     #timer;
 
-    constructor(ask) {
+    constructor(ask, intervalMillis = () => REFRESH_MILLIS) {
         this.#ask = ask;
+        this.#intervalMillis = intervalMillis;
     }
 
     /** Asks now, and from then on at intervals. An answer that is under way is dropped. */
@@ -50,7 +55,7 @@ class Feed {
         Object.assign(this, result);
         // A refusal would only be repeated, and fill the node's log.
         if (this.failure?.isRefusal) this.value = null;
-        else if (!isPaused && !document.hidden) this.#timer = setTimeout(() => this.refresh(), REFRESH_MILLIS);
+        else if (!isPaused && !document.hidden) this.#timer = setTimeout(() => this.refresh(), this.#intervalMillis());
         render();
     }
 
@@ -71,10 +76,21 @@ const node = new Feed(async () => {
     return { ...activity, cluster, samples: [...known, ...activity.samples].filter(isRecent) };
 });
 
-const content = new Feed(async () => {
-    const { page, parameters } = route;
-    return { caller: await get('caller'), loaded: await page.load(parameters) };
-});
+const content = new Feed(
+    async () => {
+        const { page, parameters } = route;
+        return { caller: await get('caller'), loaded: await page.load(parameters) };
+    },
+    () => (route.page.isHistory ? HISTORY_REFRESH_MILLIS : REFRESH_MILLIS),
+);
+
+// A feed of its own, so that a lock's page works without history.
+const past = new Feed(
+    async () => route.page.past?.load(route.parameters),
+    () => HISTORY_REFRESH_MILLIS,
+);
+
+const feeds = [node, content, past];
 
 function render() {
     const { page, parameters } = route;
@@ -95,7 +111,13 @@ function view() {
     const { page, parameters } = route;
     const body = content.value && page.render(content.value.loaded, parameters, content.value.caller);
     if (page.frame && node.value) return page.frame(body ?? whyNothing(), node.value);
-    return body ?? [card(null, whyNothing()), pager(route.name, parameters)];
+    return body ? [body, page.past && pastView()] : [card(null, whyNothing()), pager(route.name, parameters)];
+}
+
+function pastView() {
+    const { page, parameters } = route;
+    if (past.value) return page.past.render(past.value, parameters);
+    return [card('History', empty(past.failure ? sentence(past.failure.message) : 'Loading…')), pager(route.name, parameters)];
 }
 
 function whyNothing() {
@@ -112,8 +134,10 @@ function health() {
 
 function staleness() {
     if (isPaused) return banner('info', 'Paused.', 'The page is not refreshed.');
-    if (!content.failure || !content.value) return null;
-    return banner('warn', `Out of date since ${timeOfDay(content.updatedMillis)}.`, sentence(content.failure.message));
+    const stale = [content, past].find(({ failure, value }) => failure && value);
+    if (!stale) return null;
+    const what = stale === past ? 'The history is out of date' : 'Out of date';
+    return banner('warn', `${what} since ${timeOfDay(stale.updatedMillis)}.`, sentence(stale.failure.message));
 }
 
 function footer({ cluster, version }) {
@@ -123,8 +147,7 @@ function footer({ cluster, version }) {
 }
 
 function refresh() {
-    node.refresh();
-    content.refresh();
+    feeds.forEach((feed) => feed.refresh());
 }
 
 function openPage() {
@@ -136,14 +159,14 @@ function openPage() {
     byId('search').hidden = !route.page.hasSearch;
     byId('prefix').value = route.parameters.prefix ?? '';
     show(byId('outcome'));
-    content.value = content.failure = null;
+    content.value = content.failure = past.value = past.failure = null;
     render();
     refresh();
 }
 
 window.addEventListener('hashchange', () => {
     openPage();
-    if (!byId('search').contains(document.activeElement)) byId('title').focus();
+    if (byId('search').hidden || !byId('search').contains(document.activeElement)) byId('title').focus();
 });
 
 window.addEventListener('resize', render);
@@ -160,7 +183,7 @@ byId('skip').addEventListener('click', () => byId('title').focus());
 
 byId('pause').addEventListener('click', () => {
     isPaused = !isPaused;
-    if (isPaused) [node, content].forEach((feed) => feed.stop());
+    if (isPaused) feeds.forEach((feed) => feed.stop());
     else refresh();
     render();
 });
@@ -173,7 +196,10 @@ byId('account').addEventListener('click', async () => {
 
 byId('search').addEventListener('submit', (event) => {
     event.preventDefault();
-    location.hash = `#/${route.name}${query({ prefix: byId('prefix').value })}`;
+    const prefix = byId('prefix').value;
+    if (event.submitter !== byId('open')) location.hash = `#/${route.name}${query({ prefix, by: route.parameters.by })}`;
+    else if (prefix) location.hash = lockAddress(prefix);
+    else byId('prefix').focus();
 });
 
 byId('view').addEventListener('click', async (event) => {

@@ -3,6 +3,7 @@
 const whole = new Intl.NumberFormat('en');
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 const time = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const date = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 
 export const NONE = '–';
 
@@ -11,6 +12,17 @@ export const count = (number) => whole.format(number);
 export const rounded = (number) => short.format(number);
 
 export const timeOfDay = (millis) => time.format(millis);
+
+export const preciseTime = (millis) => `${timeOfDay(millis)}.${String(Math.floor(millis) % 1000).padStart(3, '0')}`;
+
+export const day = (millis) => date.format(millis);
+
+export const dayAndTime = (millis) => `${day(millis)} ${timeOfDay(millis)}`;
+
+/** Rewrites the times in a node's message, which are in UTC. */
+export const inLocalTime = (text) => text.replace(/[\d-]{10}T[\d:.]+Z/g, (instant) => dayAndTime(Date.parse(instant)));
+
+export const { timeZone } = time.resolvedOptions();
 
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 

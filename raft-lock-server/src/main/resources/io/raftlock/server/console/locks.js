@@ -1,9 +1,10 @@
-// The list of locks, and one lock with its queue.
+// The list of locks, and one lock with its queue and its history.
 
 import { get, list, may } from './api.js';
 import { releaseButton } from './dialogs.js';
 import { html } from './dom.js';
 import { NONE, capital, count, printable } from './format.js';
+import { pastHolds } from './history.js';
 import {
     badge,
     card,
@@ -52,12 +53,14 @@ function noLocks({ prefix, cursor }, next) {
         );
     }
     if (cursor) return empty('No more locks.');
-    return prefix ? empty('No lock in use begins with ', foreign(prefix), '.') : empty('No lock is in use.');
+    if (!prefix) return empty('No lock is in use.');
+    return empty('No lock in use begins with ', foreign(prefix), '. See the history of ', lockLink({ name: prefix }), '.');
 }
 
 export const lock = {
     title: ({ name }) => printable(name || 'Lock'),
     load: ({ name }) => get('lock', { name }),
+    past: pastHolds,
     render(found, parameters, caller) {
         if (found.state === 'free') return card(null, empty('This lock is free, and nobody is waiting for it.'));
         const limit = { semaphore: 'Permits', latch: 'Count' }[found.kind];

@@ -66,7 +66,8 @@ export function table(label, rows, key, columns) {
     return html('table', { 'aria-label': label }, html('thead', {}, html('tr', {}, heads)), html('tbody', {}, body));
 }
 
-export function pager(page, { prefix, cursor }, next) {
-    const link = (text, to) => html('a', { class: 'button', href: `#/${page}${query({ prefix, cursor: to })}` }, text);
-    return html('div', { class: 'buttons' }, cursor ? link('First page') : null, next ? link('Next page', next) : null);
+export function pager(page, parameters, next, [first, further] = ['First page', 'Next page']) {
+    const link = (text, cursor) =>
+        html('a', { class: 'button', href: `#/${page}${query({ ...parameters, cursor })}` }, text);
+    return html('div', { class: 'buttons' }, parameters.cursor ? link(first) : null, next ? link(further, next) : null);
 }

@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 
 /** Headless Chromium, which reaches no host but this one. Tests are skipped without it. */
 final class Browser implements AutoCloseable {
+    static final int DESK = 1280;
+    static final int PHONE = 320;
+
     private static final String DEV_TOOLS = "devTools";
     private static final int MOST_TABS = 50;
 
@@ -138,6 +141,18 @@ final class Browser implements AutoCloseable {
         await("#view", texts);
     }
 
+    /** Answers requests for the path in place of the node, until the console is opened again. */
+    void answer(String path, String json) {
+        driver.executeScript(
+                """
+                const [path, json] = arguments;
+                const real = fetch;
+                window.fetch = async (url, options) => url.includes(path) ? new Response(json) : real(url, options);
+                """,
+                path,
+                json);
+    }
+
     /** An empty user stands for the admin secret. */
     void signIn(String user, String secret) {
         click("#account");
@@ -199,8 +214,18 @@ final class Browser implements AutoCloseable {
         return strings("return problems");
     }
 
+    /** Checks that the page fits a phone and a desk, and has no barriers in dark or light. */
+    void checkLooks() throws IOException {
+        for (int width : List.of(PHONE, DESK)) {
+            resize(width, 900);
+            prefer(width == PHONE ? "dark" : "light");
+            assertThat(contentWidth()).isEqualTo(width);
+            assertThat(barriers()).isEmpty();
+        }
+    }
+
     /** Returns what axe objects to. */
-    List<String> barriers() throws IOException {
+    private List<String> barriers() throws IOException {
         if (Boolean.TRUE.equals(driver.executeScript("return !window.axe"))) {
             try (InputStream axe = Browser.class.getResourceAsStream("/axe.min.js")) {
                 devTools(
@@ -226,6 +251,15 @@ final class Browser implements AutoCloseable {
                         const { x, width } = drawing.getBBox();
                         return drawing.clientWidth === drawing.viewBox.baseVal.width && x + width <= drawing.clientWidth;
                         """);
+    }
+
+    List<Double> widths(String selector) {
+        return strings(
+                        "return [...document.querySelectorAll(arguments[0])].map((each) => each.getBoundingClientRect().width)",
+                        selector)
+                .stream()
+                .map(Double::valueOf)
+                .toList();
     }
 
     long contentWidth() {

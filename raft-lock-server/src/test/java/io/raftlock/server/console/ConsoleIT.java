@@ -1,6 +1,8 @@
 package io.raftlock.server.console;
 
 import static io.raftlock.server.LocalCluster.id;
+import static io.raftlock.server.console.Browser.DESK;
+import static io.raftlock.server.console.Browser.PHONE;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,8 +43,6 @@ import java.util.stream.Stream;
 /** The console in a browser, on a real cluster. Tests that change the cluster come last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
-    private static final int DESK = 1280;
-    private static final int PHONE = 320;
     private static final String DIALOG = "dialog[open]";
     private static final String ACTION = "td button";
 
@@ -184,7 +184,7 @@ class ConsoleIT {
             assertThat(browser.texts(".drawing text:first-child"))
                     .contains("ring/0", "ring/9", "side/0", "side/9", "job-0", "job-9");
         }
-        checkLooks();
+        browser.checkLooks();
     }
 
     @Test
@@ -378,28 +378,19 @@ class ConsoleIT {
         browser.click(".canvas");
         browser.await(".cursor");
         browser.click("#account");
-        checkLooks();
+        browser.checkLooks();
         browser.type(Keys.TAB, LocalCluster.ADMIN_SECRET, Keys.ENTER);
         browser.await("#account", "Sign out");
         for (String page : List.of("", "locks", "sessions", "graph", "lock?name=" + name)) {
             browser.go(page, name);
-            checkLooks();
+            browser.checkLooks();
         }
         browser.click("[aria-label=Holders] a");
         browser.await("[aria-label=Holds]", name);
-        checkLooks();
+        browser.checkLooks();
         browser.go("lock?name=" + name, "Queue");
         browser.click(ACTION);
-        checkLooks();
-    }
-
-    private static void checkLooks() throws IOException {
-        for (int width : List.of(PHONE, DESK)) {
-            browser.resize(width, 900);
-            browser.prefer(width == PHONE ? "dark" : "light");
-            assertThat(browser.contentWidth()).isEqualTo(width);
-            assertThat(browser.barriers()).isEmpty();
-        }
+        browser.checkLooks();
     }
 
     @Test
