@@ -240,6 +240,20 @@ public final class LocalCluster implements AutoCloseable {
         return NodeConnection.open(clientAddress(leader()), Patience.LONG);
     }
 
+    /** Waits until a new cluster has raised its log format, which takes a moment. */
+    public LocalCluster inNewestFormat() throws IOException {
+        try (NodeConnection leader = connectToLeader()) {
+            Await.until(
+                    "the log has the newest format",
+                    Patience.LONG,
+                    () ->
+                            leader.call(new Request.DescribeNode())
+                                            instanceof Response.NodeInfo node
+                                    && node.format() == node.newestFormat());
+        }
+        return this;
+    }
+
     public void change(UserChange change) throws IOException {
         try (NodeConnection leader = connectToLeader()) {
             NodeConnection.as(

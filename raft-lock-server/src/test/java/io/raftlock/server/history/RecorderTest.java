@@ -145,7 +145,7 @@ class RecorderTest {
         List<HoldRecord.Id> visible = new ArrayList<>();
         for (int at = 0; at < 30; at++) {
             Outcome outcome = at % 5 == 0 ? Outcome.FORCED : Outcome.RELEASED;
-            visible.add(0, end("a" + at % 2, at % 3 * 1_000, outcome).id());
+            visible.add(0, end("a" + at % 2, at % 3 * 1_000L, outcome).id());
             end("hidden", 1, Outcome.FORCED);
         }
 
