@@ -4,6 +4,7 @@ import io.raftlock.protocol.HoldRecord;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.CompactionPriority;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
@@ -32,6 +33,9 @@ final class HoldStore implements AutoCloseable {
     private static final long MAX_BUFFER_BYTES = 4 << 20;
     private static final int MAX_OPEN_FILES = 32;
 
+    /** All limits below count in write buffers, of which the store has room for this many. */
+    private static final int MIN_BUFFERS = 64;
+
     private final Options options;
     private final RocksDB db;
     private final WriteOptions unsynced = new WriteOptions();
@@ -45,7 +49,7 @@ final class HoldStore implements AutoCloseable {
     /** Opens the store, or creates it. RocksDB's library must have been loaded. */
     static HoldStore open(Path directory, long sizeBytes) throws IOException {
         Files.createDirectories(directory);
-        Options options = options(Math.min(MAX_BUFFER_BYTES, sizeBytes / 32));
+        Options options = options(Math.min(MAX_BUFFER_BYTES, sizeBytes / MIN_BUFFERS));
         try {
             return new HoldStore(options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException failure) {
@@ -66,6 +70,15 @@ final class HoldStore implements AutoCloseable {
                 .setTargetFileSizeBase(bufferBytes)
                 .setMaxBytesForLevelBase(2 * bufferBytes)
                 .setLevel0FileNumCompactionTrigger(2)
+                // Deleted holds take space until they are compacted, so writes must wait for that.
+                .setLevel0SlowdownWritesTrigger(4)
+                .setLevel0StopWritesTrigger(4)
+                .setSoftPendingCompactionBytesLimit(8 * bufferBytes)
+                .setHardPendingCompactionBytesLimit(8 * bufferBytes)
+                // The default puts off files of deletions, which are small and overlap much.
+                .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
+                // A compaction keeps its input until it is done.
+                .setMaxCompactionBytes(4 * bufferBytes)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true))
                 .setMaxOpenFiles(MAX_OPEN_FILES)
@@ -129,6 +142,11 @@ final class HoldStore implements AutoCloseable {
 
     private static long size(byte[] key, byte[] index, byte[] value) {
         return 2L * key.length + index.length + value.length;
+    }
+
+    /** Whether the changes since the last commit fill a write buffer. */
+    boolean isBatchFull() {
+        return batch.getDataSize() >= options.writeBufferSize();
     }
 
     void commit(Checkpoint checkpoint) throws IOException {

@@ -119,7 +119,7 @@ final class Recorder implements AutoCloseable {
         term = entry.term;
         clockMillis = entry.clockMillis;
         store(entry);
-        if (uncommitted >= MAX_BATCH) {
+        if (uncommitted >= MAX_BATCH || store.isBatchFull()) {
             commit();
         }
     }
@@ -189,7 +189,7 @@ final class Recorder implements AutoCloseable {
                 gaps.add(
                         new HistoryGap(
                                 space.deletion, 0, key.id().position(), 0, key.endedMillis(), 0));
-                if (++uncommitted >= MAX_BATCH) {
+                if (++uncommitted >= MAX_BATCH || store.isBatchFull()) {
                     write();
                 }
                 holds.advance();
