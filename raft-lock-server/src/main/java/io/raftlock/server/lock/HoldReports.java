@@ -151,7 +151,7 @@ public final class HoldReports {
         if (cause == Outcome.SESSION_EXPIRED) {
             return cause;
         }
-        if (hasOperator || removed != null || isRecalledByForce(hold)) {
+        if (hasOperator || removed != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
             return Outcome.FORCED;
         }
         return cause == Outcome.RELEASED && hold.isExpired(clockMillis)
@@ -163,6 +163,15 @@ public final class HoldReports {
         Claim claim = hold.claim();
         return !hold.isReservation()
                 && sessions.get(claim.session()).recalls().forced(claim.number()) != null;
+    }
+
+    /** Like a recall, the missing value is also known to a node that has loaded a snapshot. */
+    private static boolean isRevokedKey(Grant hold) {
+        Handover handover = hold.handover();
+        return handover != null
+                && handover.value() == null
+                && handover.minEndMillis() == 0
+                && kind(hold) == HoldRecord.Kind.KEY;
     }
 
     private HoldRecord record(
