@@ -30,8 +30,7 @@ import java.util.regex.Pattern;
 
 /** A node that was away for so long that the log was cut gets a snapshot, and then leads by it. */
 class SnapshotCatchUpIT {
-    private static final List<String> OFTEN =
-            List.of("snapshot:", "  interval: 1s", "  margin: 50");
+    static final List<String> OFTEN = List.of("snapshot:", "  interval: 1s", "  margin: 50");
     private static final Pattern TAKEN = Pattern.compile("Snapshot taken");
     private static final Pattern LOADED = Pattern.compile("Snapshot loaded at entry (\\d+)");
     private static final int SNAPSHOTS_WHILE_AWAY = 3;
@@ -113,7 +112,7 @@ class SnapshotCatchUpIT {
                                 .anyMatch(status -> status.waiters() == count));
     }
 
-    private static void writeUntilTheLogIsCut(ProcessCluster cluster, RaftLockClient client) {
+    static void writeUntilTheLogIsCut(ProcessCluster cluster, RaftLockClient client) {
         NodeProcess leader = cluster.awaitLeader(BOUND);
         long goal = snapshotsTaken(leader) + SNAPSHOTS_WHILE_AWAY;
         Await.until(
@@ -147,8 +146,7 @@ class SnapshotCatchUpIT {
      * Leaves the wanted node as the only one that can win an election: the leader is killed, and
      * the other one has missed an entry that was committed.
      */
-    private static void makeLead(
-            ProcessCluster cluster, NodeProcess wanted, RaftLockClient client) {
+    static void makeLead(ProcessCluster cluster, NodeProcess wanted, RaftLockClient client) {
         NodeProcess leader = cluster.awaitLeader(BOUND);
         if (leader == wanted) {
             return;

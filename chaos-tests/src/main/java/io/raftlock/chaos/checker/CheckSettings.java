@@ -1,6 +1,7 @@
 package io.raftlock.chaos.checker;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -11,6 +12,7 @@ import java.util.Set;
  * @param ttlSlackPercent part of a TTL by which clocks may differ
  * @param voidPercent part of the faults that may have no proven effect
  * @param steadyLeader whether the leader must stay throughout the faults
+ * @param clockShiftsMillis by which faults may have moved the times that nodes report
  */
 public record CheckSettings(
         Kinds kinds,
@@ -18,7 +20,8 @@ public record CheckSettings(
         WglBudget wgl,
         int ttlSlackPercent,
         int voidPercent,
-        boolean steadyLeader) {
+        boolean steadyLeader,
+        List<Integer> clockShiftsMillis) {
 
     /**
      * Names of the kinds of faults that checks must know.
@@ -93,16 +96,25 @@ public record CheckSettings(
                     new WglBudget(8, 200_000, 1_000_000),
                     2,
                     25,
-                    false);
+                    false,
+                    List.of());
 
     /** Returns these settings with other kinds of faults. */
     public CheckSettings with(Kinds others) {
-        return new CheckSettings(others, times, wgl, ttlSlackPercent, voidPercent, steadyLeader);
+        return new CheckSettings(
+                others, times, wgl, ttlSlackPercent, voidPercent, steadyLeader, clockShiftsMillis);
     }
 
     /** Returns these settings with or without the requirement that the leader stays. */
     public CheckSettings withSteadyLeader(boolean isRequired) {
-        return new CheckSettings(kinds, times, wgl, ttlSlackPercent, voidPercent, isRequired);
+        return new CheckSettings(
+                kinds, times, wgl, ttlSlackPercent, voidPercent, isRequired, clockShiftsMillis);
+    }
+
+    /** Returns these settings with other shifts of the nodes' clocks. */
+    public CheckSettings withClockShifts(List<Integer> millis) {
+        return new CheckSettings(
+                kinds, times, wgl, ttlSlackPercent, voidPercent, steadyLeader, List.copyOf(millis));
     }
 
     /** Returns these settings with other bounds in time. */
@@ -110,6 +122,7 @@ public record CheckSettings(
             Duration longestGap, Map<Integer, Duration> byStep, Duration longestAnswer) {
         Times others =
                 new Times(times.afterFault, longestGap, byStep, times.recovery, longestAnswer);
-        return new CheckSettings(kinds, others, wgl, ttlSlackPercent, voidPercent, steadyLeader);
+        return new CheckSettings(
+                kinds, others, wgl, ttlSlackPercent, voidPercent, steadyLeader, clockShiftsMillis);
     }
 }

@@ -41,7 +41,8 @@ public final class Checks {
                     new QuotaCheck(),
                     new UserCheck(),
                     new ProgressCheck(),
-                    new HealthCheck());
+                    new HealthCheck(),
+                    new LockHistoryCheck());
 
     private Checks() {}
 }

@@ -3,6 +3,11 @@ package io.raftlock.chaos.history;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
+import io.raftlock.protocol.HistoryGap;
+import io.raftlock.protocol.HoldRecord;
+
+import java.util.List;
+
 /**
  * An event of a run. All times are nanoseconds of the machine's monotonic clock, which all
  * processes share even if a fault changes their own clocks.
@@ -20,6 +25,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = Event.NodeEnded.class, name = "node-ended"),
     @JsonSubTypes.Type(value = Event.NodeSeen.class, name = "node-seen"),
     @JsonSubTypes.Type(value = Event.HealthSeen.class, name = "health-seen"),
+    @JsonSubTypes.Type(value = Event.HistoryRead.class, name = "history-read"),
     @JsonSubTypes.Type(value = Event.MemberChange.class, name = "member-change"),
     @JsonSubTypes.Type(value = Event.FaultBegan.class, name = "fault-began"),
     @JsonSubTypes.Type(value = Event.FaultEnded.class, name = "fault-ended"),
@@ -223,6 +229,44 @@ public sealed interface Event {
     /** Whether a node's health page and its metric said that the cluster can grant locks. */
     record HealthSeen(long atNanos, String node, boolean byPage, boolean byMetric)
             implements Event {}
+
+    /**
+     * A page of a node's own lock history, read at the end of the run.
+     *
+     * @param epochMillis the machine's wall clock, which no fault changes
+     * @param position of the last entry that the node had applied
+     */
+    record HistoryRead(
+            long atNanos,
+            long epochMillis,
+            String node,
+            long position,
+            List<PastHold> holds,
+            List<HistoryGap> gaps)
+            implements Event {}
+
+    /** What the checks need of a {@link HoldRecord}. */
+    record PastHold(
+            HoldRecord.Id id,
+            String lock,
+            long token,
+            long session,
+            HoldRecord.Outcome outcome,
+            long beganMillis,
+            long endedMillis,
+            boolean estimated) {
+        public static PastHold of(HoldRecord hold) {
+            return new PastHold(
+                    hold.id(),
+                    hold.name().value(),
+                    hold.token(),
+                    hold.session().value(),
+                    hold.outcome(),
+                    hold.beganMillis(),
+                    hold.endedMillis(),
+                    hold.isEstimated());
+        }
+    }
 
     /** The changes of the cluster's members. */
     enum Membership {

@@ -131,6 +131,7 @@ final class FindingTimeline {
         return !(event instanceof Event.Invoked
                 || event instanceof Event.Returned
                 || event instanceof Event.Believed
+                || event instanceof Event.HistoryRead
                 || (event instanceof Event.NodeSeen && !locks.isEmpty()));
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.checker.FencedStoreCheck;
+import io.raftlock.chaos.checker.HistoryComparison;
 import io.raftlock.chaos.checker.Judgement;
 import io.raftlock.chaos.checker.Verdict;
 import io.raftlock.chaos.checker.Violation;
@@ -203,6 +204,7 @@ public final class ChaosRun {
                 "updates lost by the store",
                 Long.toString(FencedStoreCheck.lostUpdates(outcome.evidence().history())));
         facts.put("log entries", Long.toString(outcome.evidence().ledger().entries()));
+        facts.put("lock history", HistoryComparison.count(outcome.evidence()).toString());
         facts.put("disruptions", Disruptions.of(outcome.evidence().history()).toString());
         facts.put("slowness factor", "%.2f".formatted(outcome.slowness()));
         facts.put("stalls of the machine", outcome.evidence().history().stalls().toString());

@@ -9,6 +9,7 @@ import io.raftlock.chaos.node.ChaosNode;
 import io.raftlock.chaos.report.Progress;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Step;
+import io.raftlock.harness.cluster.Distribution;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
@@ -33,6 +34,7 @@ final class Driver {
     private static final Duration RECOVERY_BOUND = Duration.ofSeconds(60);
     private static final Duration STOP_BOUND = Duration.ofSeconds(15);
     private static final Duration SWEEP_BOUND = Duration.ofSeconds(30);
+    private static final Duration HISTORY_BOUND = Duration.ofMinutes(2);
     private static final Duration GRACE = Duration.ofSeconds(20);
 
     /** After so long without a command, a node closes its session for a Redis client. */
@@ -108,6 +110,9 @@ final class Driver {
         begin(Phase.FINAL);
         letGo();
         sweep();
+        if (Distribution.find().hasLockHistory()) {
+            readLockHistories();
+        }
         begin(Phase.STOP);
         stopNodes();
         progress.end();
@@ -198,6 +203,22 @@ final class Driver {
         }
         until("the final client has stopped", STOP_BOUND, () -> !sweeper.isRunning());
         awaitEmpty();
+    }
+
+    private void readLockHistories() {
+        Process program = processes.readLockHistories();
+        until("the lock histories have been read", HISTORY_BOUND, () -> !program.isAlive());
+        if (!program.isAlive() && program.exitValue() == 0) {
+            processes.recordLockHistories();
+        } else {
+            program.destroyForcibly();
+            recorder.accept(
+                    new Event.Noted(
+                            System.nanoTime(),
+                            InternalCheck.INTERNAL,
+                            "lock history",
+                            "a node did not report all of it: see lock-history.err"));
+        }
     }
 
     private boolean isEmpty(long idleSessions) {

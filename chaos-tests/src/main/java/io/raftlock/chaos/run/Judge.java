@@ -55,6 +55,7 @@ final class Judge {
                                         endingLeadership(),
                                         names(FaultKind.SLOW_APPLY, FaultKind.REFUSE)))
                         .withSteadyLeader(options.schedule().steadyLeader())
+                        .withClockShifts(clockShifts(options.schedule()))
                         .withBounds(
                                 CheckSettings.DEFAULT.times().gap(),
                                 Bounds.of(
@@ -88,6 +89,19 @@ final class Judge {
             }
         }
         return planned.with(steps);
+    }
+
+    /** A leader notices a jump of its monotonic clock late, which moves times either way. */
+    private static List<Integer> clockShifts(Schedule schedule) {
+        List<Integer> millis = new ArrayList<>();
+        for (Step step : schedule.steps()) {
+            if (step.kind().isOfWallClock()) {
+                millis.add(step.amount());
+            } else if (step.kind() == FaultKind.CLOCK_JUMP) {
+                millis.addAll(List.of(step.amount(), -step.amount()));
+            }
+        }
+        return millis;
     }
 
     private static RunHistory history(RunOptions options) throws IOException {

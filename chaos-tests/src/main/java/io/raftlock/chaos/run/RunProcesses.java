@@ -10,6 +10,7 @@ import io.raftlock.chaos.fault.FaultTimeline;
 import io.raftlock.chaos.fault.FaultTools;
 import io.raftlock.chaos.fault.LinkPlan;
 import io.raftlock.chaos.history.Event;
+import io.raftlock.chaos.history.EventLine;
 import io.raftlock.chaos.host.ApplyDelay;
 import io.raftlock.chaos.host.ClockShim;
 import io.raftlock.chaos.host.FsShim;
@@ -17,6 +18,7 @@ import io.raftlock.chaos.host.Shim;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.node.ChaosNode;
+import io.raftlock.chaos.node.HistoryProbe;
 import io.raftlock.chaos.node.MemberOperator;
 import io.raftlock.chaos.node.NodeProgram;
 import io.raftlock.chaos.node.NodeSettings;
@@ -25,6 +27,7 @@ import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.security.Secrets;
 import io.raftlock.chaos.security.UserSetup;
 import io.raftlock.chaos.store.StoreDesk;
+import io.raftlock.harness.host.Unchecked;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +49,7 @@ final class RunProcesses implements AutoCloseable {
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(2);
     private static final int SNAPSHOT_MARGIN = 100;
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
+    private static final String LOCK_HISTORY = "lock-history.jsonl";
 
     private final Path folder;
     private final TestBed testBed;
@@ -179,6 +183,30 @@ final class RunProcesses implements AutoCloseable {
                 UserSetup.start(hostOfUser(TestBed.WATCH), task, folder.resolve("users.err"));
         testBed.cleanup().process(program.pid());
         return program;
+    }
+
+    /** Starts the program that reads the lock history of each node that runs. */
+    Process readLockHistories() {
+        Process program =
+                HistoryProbe.start(
+                        hostOfUser(TestBed.WATCH),
+                        nodes.values().stream()
+                                .filter(ChaosNode::isRunning)
+                                .map(ChaosNode::name)
+                                .toList(),
+                        folder.resolve(LOCK_HISTORY),
+                        folder.resolve("lock-history.err"));
+        testBed.cleanup().process(program.pid());
+        return program;
+    }
+
+    /** Moves what that program has read into the events. */
+    void recordLockHistories() {
+        Path file = folder.resolve(LOCK_HISTORY);
+        for (String line : Unchecked.get(() -> Files.readAllLines(file))) {
+            events.accept(Unchecked.get(() -> EventLine.parse(line)));
+        }
+        Unchecked.run(() -> Files.delete(file));
     }
 
     private void addNode(String name, Schedule schedule, NodeProgram program) throws IOException {

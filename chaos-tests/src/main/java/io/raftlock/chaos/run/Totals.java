@@ -1,6 +1,7 @@
 package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.checker.Evidence;
+import io.raftlock.chaos.checker.HistoryComparison;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
@@ -78,6 +79,11 @@ public record Totals(
                 evidence.ledger().sessions().values().stream()
                         .filter(evidence.ledger()::hasUser)
                         .count());
+        HistoryComparison.Counts compared = HistoryComparison.count(evidence);
+        counts.put("records of lock histories", compared.records());
+        counts.put("losses among them", compared.losses());
+        counts.put("losses in a node's gaps", compared.lossesInGaps());
+        counts.put("losses on no node", compared.lossesOnNoNode());
         return counts;
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.raftlock.chaos.history.Event.Part;
+import io.raftlock.protocol.HistoryGap;
+import io.raftlock.protocol.HoldRecord;
 
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +26,22 @@ class EventLineTest {
                     new Event.NodeEnded(1, "n1", 2, 137, true),
                     new Event.NodeSeen(1, "n1", "LEADER", 2, "n1", 3, "d", 4, 5, 6),
                     new Event.HealthSeen(1, "n1", true, false),
+                    new Event.HistoryRead(
+                            1,
+                            2,
+                            "n1",
+                            3,
+                            List.of(
+                                    new Event.PastHold(
+                                            new HoldRecord.Id(4, 5),
+                                            "a/1",
+                                            6,
+                                            7,
+                                            HoldRecord.Outcome.FORCED,
+                                            8,
+                                            9,
+                                            true)),
+                            List.of(new HistoryGap(HistoryGap.Kind.COUNTED, 1, 2, 3, 4, 5))),
                     new Event.MemberChange(
                             1, "n2", Event.Membership.REPLACE, Event.Stage.ACCEPTED, "2 of 3"),
                     new Event.FaultBegan(1, 2, "KILL", "n1", "n1", 3),

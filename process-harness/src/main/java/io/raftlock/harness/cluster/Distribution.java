@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -57,6 +58,25 @@ public record Distribution(Path jar) {
         return Path.of(System.getProperty(FOLDER_PROPERTY, DEFAULT_FOLDER))
                 .toAbsolutePath()
                 .normalize();
+    }
+
+    /** Whether this build has the command {@code history}, which older ones lack. */
+    public boolean hasLockHistory() {
+        try (JarFile classes = new JarFile(jar.toFile())) {
+            return classes.getEntry("io/raftlock/cli/HistoryCommand.class") != null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a command of {@code raft-lock} for that cluster, to which options can be added. */
+    public List<String> command(List<String> endpoints, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
+        command.addAll(Programs.SMALL_JVM);
+        command.addAll(List.of("-jar", jar.toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--endpoints", String.join(",", endpoints)));
+        return command;
     }
 
     /** Returns the command that runs a node with this configuration. */
