@@ -7,6 +7,8 @@ import io.raftlock.bench.server.Servers;
 import io.raftlock.bench.server.Site;
 import io.raftlock.harness.cluster.Distribution;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,7 +25,10 @@ import java.util.concurrent.Callable;
 @Command(
         name = "bench-against",
         mixinStandardHelpOptions = true,
-        customSynopsis = "bench-against COMMIT [OPTIONS]",
+        customSynopsis = {
+            "bench-against COMMIT [OPTIONS]",
+            "       bench-against --baseline-yaml LINE [OPTIONS]"
+        },
         description = {
             "Compares this build with that of a commit, each with its own nodes and client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and get the same loads in pairs of turns. Each load begins with half as many pairs again, which are not counted."
         })
@@ -30,11 +36,18 @@ public final class BaselineCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
     private static final Duration WARM_UP = Duration.ofMillis(200);
 
-    @Option(names = "--node-jar", required = true, hidden = true)
-    private Path nodeJar = Path.of("");
+    @Option(names = "--node-jar", hidden = true)
+    private @Nullable Path nodeJar;
 
-    @Option(names = "--client-jar", required = true, hidden = true)
-    private Path clientJar = Path.of("");
+    @Option(names = "--client-jar", hidden = true)
+    private List<Path> clientJars = new ArrayList<>();
+
+    @Option(
+            names = "--baseline-yaml",
+            paramLabel = "LINE",
+            description =
+                    "for the configuration of the baseline's nodes, such as 'history: {size-mib: 0}'; may be repeated. In place of COMMIT, it compares this build with itself")
+    private List<String> baselineYaml = new ArrayList<>();
 
     @Option(
             names = "--cells",
@@ -76,13 +89,15 @@ public final class BaselineCommand implements Callable<Integer> {
                                 "ratio in pairs"));
         try (SystemUnderLoad baseline =
                         start(
-                                new Distribution(nodeJar),
-                                List.of(clientJar),
+                                nodeJar == null ? Distribution.find() : new Distribution(nodeJar),
+                                clientJars,
+                                baselineYaml,
                                 folder.resolve("baseline"),
                                 "127.0.0.1");
                 SystemUnderLoad current =
                         start(
                                 Distribution.find(),
+                                List.of(),
                                 List.of(),
                                 folder.resolve("current"),
                                 "127.0.0.2")) {
@@ -97,14 +112,14 @@ public final class BaselineCommand implements Callable<Integer> {
     }
 
     private SystemUnderLoad start(
-            Distribution build, List<Path> clientJars, Path folder, String host)
+            Distribution build, List<Path> clients, List<String> yaml, Path folder, String host)
             throws IOException {
         System.out.println("starting and heating " + build.jar());
         PeerSystem system = PeerSystem.RAFT_LOCK;
         return SystemUnderLoad.start(
                 system,
-                Servers.start(build, folder, new Site.Loopback(host)),
-                clientJars,
+                Servers.startBuild(build, yaml, folder, new Site.Loopback(host)),
+                clients,
                 new Comparison.Settings(
                         List.of(system),
                         cells,

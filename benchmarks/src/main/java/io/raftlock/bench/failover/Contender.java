@@ -93,7 +93,7 @@ sealed interface Contender {
 
         @Override
         public Servers start(Path folder, Site site) throws IOException {
-            return Servers.start(new Distribution(nodeJar), folder, site);
+            return Servers.startBuild(new Distribution(nodeJar), List.of(), folder, site);
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.util.List;
 final class Lister {
     private static final Duration BOUND = Duration.ofMinutes(3);
 
-    private final List<String> command = new ArrayList<>();
+    private final List<String> command;
     private final int locks;
 
     /**
@@ -20,15 +20,7 @@ final class Lister {
      */
     Lister(List<String> endpoints, int locks) {
         this.locks = locks;
-        command.add(Programs.ofJdk("java"));
-        command.addAll(Programs.SMALL_JVM);
-        command.addAll(
-                List.of(
-                        "-jar",
-                        Distribution.find().jar().toString(),
-                        "locks",
-                        "--endpoints",
-                        String.join(",", endpoints)));
+        command = Distribution.find().command(endpoints, "locks");
     }
 
     /**

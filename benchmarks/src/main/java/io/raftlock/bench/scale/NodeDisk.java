@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 record NodeDisk(Path folder) {
     private static final String LOG = "log";
     private static final String SNAPSHOTS = "snapshot";
+    private static final String HISTORY = "history";
 
     /** Where the engine writes a snapshot until it is whole. */
     private static final String UNFINISHED = "temp";
@@ -30,6 +31,10 @@ record NodeDisk(Path folder) {
     /** Returns how many bytes the snapshots have, of which there is one but while another comes. */
     long snapshotBytes() throws IOException {
         return bytes(folder.resolve(SNAPSHOTS));
+    }
+
+    long historyBytes() throws IOException {
+        return bytes(folder.resolve(HISTORY));
     }
 
     /** Whether a snapshot is being written, or fetched. */

@@ -64,9 +64,14 @@ public final class Servers implements AutoCloseable {
         return start(Recipes.largeNodes(classes), List.of(), folder, new Site.Loopback());
     }
 
-    /** As {@link #start(PeerSystem, Tuning, Path, Site)}, nodes of that build of raft-lock. */
-    public static Servers start(Distribution build, Path folder, Site site) throws IOException {
-        return start(Recipes.nodes(build), List.of(), folder, site);
+    /**
+     * As {@link #start(PeerSystem, Tuning, Path, Site)}, nodes of that build of raft-lock.
+     *
+     * @param yaml further lines for their configuration
+     */
+    public static Servers startBuild(Distribution build, List<String> yaml, Path folder, Site site)
+            throws IOException {
+        return start(Recipes.nodes(build), yaml, folder, site);
     }
 
     private static Servers start(
