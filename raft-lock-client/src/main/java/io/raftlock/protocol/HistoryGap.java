@@ -24,6 +24,7 @@ public record HistoryGap(
         DELETED_LONG(3),
         DELETED_SHORT(4),
         DELETED_BUSY(5),
+        DELETED_OFTEN_LOST(8),
         /** Short holds beyond the budget. */
         COUNTED(6),
         /** Current holds that did not fit into the response. */

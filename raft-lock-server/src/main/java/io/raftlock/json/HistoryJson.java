@@ -79,6 +79,7 @@ public final class HistoryJson {
             case DELETED_LONG -> "Holds of more than a second" + deleted;
             case DELETED_SHORT -> "Holds of up to a second" + deleted;
             case DELETED_BUSY -> "Holds of busy locks (more than ten a minute)" + deleted;
+            case DELETED_OFTEN_LOST -> "Losses of locks with more than ten a minute" + deleted;
             case COUNTED ->
                     String.format(
                             Locale.ROOT,

@@ -241,17 +241,18 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until a new cluster has raised its log format, which takes a moment. */
-    public LocalCluster inNewestFormat() throws IOException {
-        try (NodeConnection leader = connectToLeader()) {
-            Await.until(
-                    "the log has the newest format",
-                    Patience.LONG,
-                    () ->
-                            leader.call(new Request.DescribeNode())
-                                            instanceof Response.NodeInfo node
-                                    && node.format() == node.newestFormat());
-        }
+    public LocalCluster inNewestFormat() {
+        Await.until("the log has the newest format", Patience.LONG, this::hasNewestFormat);
         return this;
+    }
+
+    private boolean hasNewestFormat() {
+        try (NodeConnection leader = connectToLeader()) {
+            return leader.call(new Request.DescribeNode()) instanceof Response.NodeInfo node
+                    && node.format() == node.newestFormat();
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     public void change(UserChange change) throws IOException {

@@ -27,7 +27,7 @@ public final class HistoryComparison {
             Set.of(
                     HistoryGap.Kind.NOT_RECORDED,
                     HistoryGap.Kind.DELETED_LOST,
-                    HistoryGap.Kind.DELETED_BUSY);
+                    HistoryGap.Kind.DELETED_OFTEN_LOST);
 
     private final Evidence evidence;
     private final Consumer<String> problems;

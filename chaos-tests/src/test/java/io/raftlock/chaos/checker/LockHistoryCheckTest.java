@@ -131,7 +131,7 @@ class LockHistoryCheckTest {
     @CsvSource({
         "NOT_RECORDED, -1, 0, true",
         "DELETED_LOST, -1, 0, true",
-        "DELETED_BUSY, -1, 0, true",
+        "DELETED_OFTEN_LOST, -1, 0, true",
         "NOT_RECORDED, 0, 1, false",
         "NOT_RECORDED, -2, -1, false",
         "DELETED_LONG, -1, 0, false",

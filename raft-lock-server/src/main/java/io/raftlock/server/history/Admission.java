@@ -53,7 +53,7 @@ final class Admission {
         }
         long hash = hash(hold);
         if (track(hash, hold)) {
-            return tryCount(lostCounts, hash) ? Space.LOST : Space.BUSY;
+            return tryCount(lostCounts, hash) ? Space.LOST : Space.OFTEN_LOST;
         }
         if (nowMillis - hold.beganMillis() > SHORT_MILLIS) {
             return tryCount(longCounts, hash) ? Space.LONG : Space.BUSY;

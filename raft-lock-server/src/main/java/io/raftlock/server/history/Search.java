@@ -83,7 +83,7 @@ final class Search {
         try {
             if (query.isPrefix()) {
                 for (Space space : Space.values()) {
-                    if (!query.isLostOnly() || space == Space.LOST || space == Space.BUSY) {
+                    if (!query.isLostOnly() || space == Space.LOST || space == Space.OFTEN_LOST) {
                         cursors.add(recorder.store().scan(space, before, true));
                     }
                 }
@@ -215,8 +215,8 @@ final class Search {
             return false;
         }
         return switch (gap.kind()) {
-            case NOT_RECORDED, DELETED_LOST, DELETED_BUSY, STILL_HELD -> true;
-            case DELETED_LONG, DELETED_SHORT -> !query.isLostOnly();
+            case NOT_RECORDED, DELETED_LOST, DELETED_OFTEN_LOST, STILL_HELD -> true;
+            case DELETED_LONG, DELETED_SHORT, DELETED_BUSY -> !query.isLostOnly();
             case COUNTED ->
                     !query.isLostOnly()
                             && (query.untilMillis() == 0

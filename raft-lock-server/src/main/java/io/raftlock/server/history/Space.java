@@ -8,8 +8,10 @@ enum Space {
     LOST(1, 25, HistoryGap.Kind.DELETED_LOST),
     LONG(2, 40, HistoryGap.Kind.DELETED_LONG),
     SHORT(3, 15, HistoryGap.Kind.DELETED_SHORT),
-    /** What a lock has beyond its allowance in any of the other spaces. */
-    BUSY(4, 20, HistoryGap.Kind.DELETED_BUSY);
+    /** What a lock has beyond its allowance of long or short holds. */
+    BUSY(4, 15, HistoryGap.Kind.DELETED_BUSY),
+    /** The same for {@link #LOST}. Kept apart, so that a search for losses is short. */
+    OFTEN_LOST(5, 5, HistoryGap.Kind.DELETED_OFTEN_LOST);
 
     /** The first byte of its keys. */
     final byte code;

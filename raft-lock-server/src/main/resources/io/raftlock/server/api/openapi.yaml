@@ -572,7 +572,7 @@ components:
       required: [kind, from, to, count, message]
       additionalProperties: true
       properties:
-        kind: {type: string, description: "not-recorded, deleted-lost, deleted-long, deleted-short, deleted-busy, counted or still-held"}
+        kind: {type: string, description: "not-recorded, deleted-lost, deleted-long, deleted-short, deleted-busy, deleted-often-lost, counted or still-held"}
         from: {$ref: "#/components/schemas/Time"}
         to: {$ref: "#/components/schemas/Time"}
         count: {type: integer, format: int64, description: "Of the missing holds of all locks, or 0 if unknown"}

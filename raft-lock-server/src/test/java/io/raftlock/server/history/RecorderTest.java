@@ -263,7 +263,7 @@ class RecorderTest {
         assertThat(find(named("paused"))).hasSize(2);
         assertThat(gaps(all()))
                 .extracting(HistoryGap::kind)
-                .contains(Kind.DELETED_BUSY, Kind.COUNTED)
+                .contains(Kind.DELETED_BUSY, Kind.DELETED_OFTEN_LOST, Kind.COUNTED)
                 .doesNotContain(Kind.DELETED_LOST, Kind.DELETED_LONG, Kind.NOT_RECORDED);
     }
 
