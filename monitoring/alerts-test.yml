@@ -188,6 +188,18 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raftlock_redis_policy_refusals_total{job="locks", instance="n1"}', values: 2x20 3x20}
+    alert_rule_test:
+      - {alertname: RaftLockRedisRefusals, eval_time: 20m, exp_alerts: []}
+      - alertname: RaftLockRedisRefusals
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: locks, instance: n1}
+            exp_annotations:
+              summary: n1 refuses Redis commands and a library may hide that, so read the reason in the node's log.
+
+  - interval: 1m
+    input_series:
       - {series: 'raftlock_longest_queue{job="locks", instance="n1"}', values: 100x20 101x20}
       - {series: 'raftlock_leading{job="locks", instance="n1"}', values: 1x40}
     alert_rule_test:

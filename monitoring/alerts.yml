@@ -162,6 +162,12 @@ groups:
         annotations:
           summary: "A client of {{ $labels.job }} has lost a lock ({{ $labels.reason }}), so run raft-lock history --lost to see which."
 
+      - alert: RaftLockRedisRefusals
+        expr: increase(raftlock_redis_policy_refusals_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses Redis commands and a library may hide that, so read the reason in the node's log."
+
       - alert: RaftLockLongQueue
         expr: max by (job, namespace) (raftlock_longest_queue and raftlock_leading == 1) > 100
         for: 10m

@@ -60,6 +60,16 @@ public record KeyTransaction(
         return taken;
     }
 
+    /** Whether a test needs protocol version 4 and log format 7. */
+    public boolean comparesVersions() {
+        for (Test test : tests) {
+            if (test.check() == Check.VERSION_IS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** A question about one name. */
     public record Test(int key, Check check, Bytes value, long millis) {
         public Test {
@@ -75,7 +85,9 @@ public record KeyTransaction(
         VALUE_IS(3),
         VALUE_STARTS_WITH(4),
         /** The key has an expiry, and less than that many milliseconds are left. */
-        TTL_BELOW(5);
+        TTL_BELOW(5),
+        /** See {@link KeyVersion#toTest}. Since version 4 and log format 7. */
+        VERSION_IS(6);
 
         private final int code;
 

@@ -544,7 +544,31 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.TRANSACT;
         }
+
+        @Override
+        public int requiredVersion() {
+            return transaction.comparesVersions() ? 4 : kind().version();
+        }
     }
+
+    /**
+     * A {@link Transact} of which no earlier attempt can have taken effect. If it would change
+     * nothing, the leader may answer without the log. Since version 4. Internal, not public API.
+     */
+    record FirstAttempt(Transact request) implements Request {}
+
+    /** Asks for the versions of keys. Since version 4. Internal, not public API. */
+    record ReadVersions(SessionId session, List<LockName> names) implements Request {
+        public ReadVersions {
+            names = List.copyOf(names);
+            if (names.size() > KeyTransaction.MAX_KEYS) {
+                throw new IllegalArgumentException(names.size() + " keys");
+            }
+        }
+    }
+
+    /** Asks any node where Redis clients reach it. Since version 4. Internal, not public API. */
+    record DescribeRedisPort() implements Request {}
 
     /** A question to the leader, which answers with what the caller may inspect. */
     sealed interface Inspection extends Request {
@@ -654,7 +678,10 @@ public sealed interface Request {
         CALLER_LEFT(48, 4, CallerLeft.class),
         FINALIZE_UPGRADE(49, 4, FinalizeUpgrade.class),
         READ_HISTORY(50, 4, ReadHistory.class),
-        LIST_BUSIEST(51, 4, ListBusiest.class);
+        LIST_BUSIEST(51, 4, ListBusiest.class),
+        FIRST_ATTEMPT(52, 4, FirstAttempt.class),
+        READ_VERSIONS(53, 4, ReadVersions.class),
+        DESCRIBE_REDIS_PORT(54, 4, DescribeRedisPort.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

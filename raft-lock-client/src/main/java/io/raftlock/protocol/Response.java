@@ -396,6 +396,20 @@ public sealed interface Response {
         }
     }
 
+    /** In the order of the request's names. Since version 4. Internal, not public API. */
+    record Versions(List<KeyVersion> versions) implements Response {
+        public Versions {
+            versions = List.copyOf(versions);
+        }
+    }
+
+    /**
+     * Where Redis clients reach a node. Since version 4. Internal, not public API.
+     *
+     * @param address empty if the node has no Redis port
+     */
+    record RedisPort(String address) implements Response {}
+
     default Kind kind() {
         return Kind.TABLE.kindOf(this);
     }
@@ -444,7 +458,9 @@ public sealed interface Response {
         NODE_INFO(37, NodeInfo.class),
         PROGRESS(38, Progress.class),
         HISTORY(39, History.class),
-        BUSIEST(40, Busiest.class);
+        BUSIEST(40, Busiest.class),
+        VERSIONS(41, Versions.class),
+        REDIS_PORT(42, RedisPort.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -90,6 +90,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             writeRelease(out, release);
         } else if (request instanceof Request.Transact transact) {
             TransactCodec.write(out, transact);
+        } else if (request instanceof Request.FirstAttempt first) {
+            TransactCodec.write(out, first.request());
         } else {
             WIRE.write(out, request);
         }
@@ -101,6 +103,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             case ACQUIRE_WITH_OPTIONS -> AcquireCodec.readWithOptions(in);
             case RELEASE -> readRelease(in);
             case TRANSACT -> TransactCodec.read(in);
+            case FIRST_ATTEMPT -> new Request.FirstAttempt(TransactCodec.read(in));
             default -> WIRE.read(in, kind.type());
         };
     }

@@ -366,6 +366,16 @@ class GoldenFramesTest {
         response(
                 "response.busiest",
                 new Response.Busiest("n", 300_000, List.of(new LockActivity(NAME, 1, 2, 3))));
+        KeyVersion version = new KeyVersion(true, 0x5000, 9);
+        KeyTransaction unchanged =
+                new KeyTransaction(List.of(NAME), List.of(version.toTest(0)), List.of(), false);
+        request(
+                "request.first_attempt",
+                new Request.FirstAttempt(new Request.Transact(session, 7, 6, unchanged)));
+        request("request.read_versions", new Request.ReadVersions(session, List.of(NAME)));
+        response("response.versions", new Response.Versions(List.of(version)));
+        request("request.describe_redis_port", new Request.DescribeRedisPort());
+        response("response.redis_port", new Response.RedisPort("r:3"));
         request("request.describe_cluster", new Request.DescribeCluster());
         Response.Member voter =
                 new Response.Member(new MemberAddresses("n", "r:1", "c:2"), MemberState.VOTER);

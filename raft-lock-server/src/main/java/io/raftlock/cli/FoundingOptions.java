@@ -180,6 +180,16 @@ final class FoundingOptions {
                                     DurationText.format(least),
                                     DurationText.format(MAX_GRACE)));
         }
+        long keyMillis = copy.state().keyLimits().longestMillis();
+        if (grace == null && keyMillis > least.toMillis()) {
+            String longest = DurationText.format(Duration.ofSeconds((keyMillis + 999) / 1_000));
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    ("Redis keys of this cluster have had expiries of up to %s, longer than the"
+                                    + " default grace period: give --grace %s to wait for all their"
+                                    + " holders, or at least --grace %s if you have stopped them")
+                            .formatted(longest, longest, DurationText.format(least)));
+        }
         return (grace == null ? least : grace).toMillis();
     }
 

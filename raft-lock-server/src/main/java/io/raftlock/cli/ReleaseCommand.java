@@ -25,7 +25,8 @@ import java.util.List;
         name = "release",
         description = {
             "Releases a lock by force.",
-            "The holders are notified first, and the release is recorded in the audit log. A"
+            "Holders are notified first, except those of Redis keys and reservations. The"
+                    + " release is recorded in the audit log. A"
                     + " holder that misses the notification may keep working: only a check of its"
                     + " fencing token stops it."
         },

@@ -3,6 +3,7 @@ package io.raftlock.server;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.DurationText;
+import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.format.Formats;
@@ -94,7 +95,16 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public KeyLimits keyLimits() {
-        return new KeyLimits(whole.redis().maxTtl().toMillis(), whole.redis().allowsNoExpiry());
+        return new KeyLimits(
+                whole.redis().maxTtl().toMillis(),
+                whole.redis().allowsNoExpiry(),
+                whole.redisOptions().grace().toMillis(),
+                0);
+    }
+
+    @Override
+    public String redisAddress() {
+        return whole.advertisedRedisAddress().map(HostPort::toString).orElse("");
     }
 
     @Override

@@ -107,6 +107,13 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
     }
 
     @Override
+    public void failedUnlogged(LockName name) {
+        if (history != null) {
+            history.failedUnlogged(name);
+        }
+    }
+
+    @Override
     public void granted(LockName name) {
         observer.granted(name);
     }

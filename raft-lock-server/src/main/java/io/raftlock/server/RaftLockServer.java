@@ -53,7 +53,7 @@ public final class RaftLockServer implements AutoCloseable {
     private static final Duration LOG_STOP_LIMIT = Duration.ofSeconds(4);
 
     private final ServerConfig config;
-    private final RedisConfig redisConfig;
+    private final NodeConfig whole;
     private final long stateLimitBytes;
     private final @Nullable NodeTls tls;
     private final ClientListener listener;
@@ -75,7 +75,7 @@ public final class RaftLockServer implements AutoCloseable {
 
     private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
         config = whole.server();
-        redisConfig = whole.redis();
+        this.whole = whole;
         this.stateLimitBytes = stateLimitBytes;
         tls = GroupSetup.tls(whole);
         listener =
@@ -184,8 +184,8 @@ public final class RaftLockServer implements AutoCloseable {
         if (config.apiAddress().isPresent()) {
             openApi(config.apiAddress().get());
         }
-        if (redisConfig.address().isPresent()) {
-            openRedis(redisConfig.address().get());
+        if (whole.redis().address().isPresent()) {
+            openRedis(whole.redis().address().get());
         }
         LockService service =
                 new LockService(
@@ -224,7 +224,7 @@ public final class RaftLockServer implements AutoCloseable {
                                         "the HTTP API and the console are at {}://{}/",
                                         tls == null ? "http" : "https",
                                         address));
-        redisConfig
+        whole.redis()
                 .address()
                 .ifPresent(address -> LOG.info("Redis clients are served at {}", address));
     }
@@ -260,7 +260,7 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     private void openRedis(HostPort address) throws NodeStartException {
-        redis = new RedisListener(config, gatewayNode(), tls);
+        redis = new RedisListener(whole, gatewayNode(), tls);
         metrics.register(redis.metrics());
         try {
             redis.open(resolved(RedisConfig.ADDRESS, address));

@@ -5,6 +5,7 @@ import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.KeyVersion;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
@@ -99,6 +100,11 @@ final class KeyTracker {
             case VALUE_IS -> key != null && key.value.equals(test.value());
             case VALUE_STARTS_WITH -> key != null && key.value.startsWith(test.value());
             case TTL_BELOW -> key != null && key.endMillis - holds.clockMillis() < test.millis();
+            case VERSION_IS ->
+                    key != null
+                            && test.equals(
+                                    new KeyVersion(true, key.token, key.endMillis)
+                                            .toTest(test.key()));
         };
     }
 

@@ -189,6 +189,7 @@ final class Replay {
                     FORCE_RELEASE_OF_SESSION,
                     SET_QUOTA_OF_STORED,
                     SET_KEY_LIMITS,
+                    SET_KEY_LIMITS_WITH_GRACE,
                     ATTRIBUTED,
                     ANNOUNCE_CLOCK,
                     MALFORMED -> {}

@@ -112,12 +112,12 @@ public final class FirstState {
 
     /**
      * Returns for how long no session can be opened. Clients of the lost cluster may believe for as
-     * long as their TTL, or the longest expiry of a key, that they hold its locks, and those of the
+     * long as their TTL, or the grace period for keys, that they hold its locks, and those of the
      * cluster before it for what was left of its grace period.
      */
     public static long graceMillis(Snapshot copy) {
         long leftMillis = copy.graceEndMillis() - copy.clockMillis();
-        long keyMillis = copy.keyLimits().maxTtlMillis();
+        long keyMillis = copy.keyLimits().graceMillis();
         return copy.sessions().stream()
                 .mapToLong(SessionRecord::ttlMillis)
                 .reduce(Math.max(MIN_GRACE_MILLIS, Math.max(leftMillis, keyMillis)), Math::max);

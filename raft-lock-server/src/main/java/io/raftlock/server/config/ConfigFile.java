@@ -32,7 +32,11 @@ record ConfigFile(
 
     record MemberEntry(@Nullable String id, @Nullable String raft, @Nullable String client) {}
 
-    record RedisEntry(@Nullable String maxTtl, @Nullable String allowNoExpiry) {}
+    record RedisEntry(
+            @Nullable String maxTtl,
+            @Nullable String allowNoExpiry,
+            @Nullable String databases,
+            @Nullable String advertisedAddress) {}
 
     record SessionEntry(@Nullable String minTtl, @Nullable String maxTtl) {}
 

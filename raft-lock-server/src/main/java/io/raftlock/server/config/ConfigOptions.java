@@ -62,7 +62,11 @@ public final class ConfigOptions {
                 value("api-address"),
                 list("api-hosts"),
                 value(RedisConfig.ADDRESS),
-                new RedisEntry(value(RedisConfig.MAX_TTL), value(RedisConfig.ALLOW_NO_EXPIRY)),
+                new RedisEntry(
+                        value(RedisConfig.MAX_TTL),
+                        value(RedisConfig.ALLOW_NO_EXPIRY),
+                        value(RedisOptions.DATABASES),
+                        value(RedisOptions.ADVERTISED_ADDRESS)),
                 value("admin-secret"),
                 members(),
                 new SessionEntry(value("session.min-ttl"), value("session.max-ttl")),

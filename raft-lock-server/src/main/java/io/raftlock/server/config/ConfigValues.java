@@ -49,6 +49,8 @@ final class ConfigValues {
     NodeConfig of(ConfigFile found, Path folder) {
         LimitsEntry limits = found.limits();
         TlsEntry tls = found.tls();
+        RedisEntry redis =
+                found.redis() == null ? new RedisEntry(null, null, null, null) : found.redis();
         return new NodeConfig(
                 server(found, folder),
                 optional(
@@ -62,7 +64,8 @@ final class ConfigValues {
                         tls == null ? null : tls.requireExtendedKeyUsage(),
                         ConfigValues::truth,
                         true),
-                redis(found),
+                redis(found, redis),
+                redisOptions(redis),
                 history(found.history() == null ? new HistoryEntry(null, null) : found.history()),
                 optional(
                         NodeConfig.HOLD_FORMAT,
@@ -85,8 +88,25 @@ final class ConfigValues {
                         HistoryConfig.DEFAULT.sizeMib()));
     }
 
-    private RedisConfig redis(ConfigFile found) {
-        RedisEntry entry = found.redis() == null ? new RedisEntry(null, null) : found.redis();
+    /** A limit that the operator has set is the grace period too. */
+    private RedisOptions redisOptions(RedisEntry entry) {
+        return new RedisOptions(
+                optional(RedisOptions.DATABASES, entry.databases(), ConfigValues::number, 1),
+                Optional.ofNullable(entry.advertisedAddress())
+                        .map(
+                                text ->
+                                        convert(
+                                                RedisOptions.ADVERTISED_ADDRESS,
+                                                text,
+                                                ConfigValues::shared)),
+                optional(
+                        RedisConfig.MAX_TTL,
+                        entry.maxTtl(),
+                        DurationText::parse,
+                        RedisOptions.DEFAULT.grace()));
+    }
+
+    private RedisConfig redis(ConfigFile found, RedisEntry entry) {
         return new RedisConfig(
                 address(RedisConfig.ADDRESS, found.redisAddress()),
                 optional(

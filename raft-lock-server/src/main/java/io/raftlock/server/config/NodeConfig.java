@@ -26,6 +26,7 @@ public final class NodeConfig {
     private final boolean mayBootstrap;
     private final boolean requiresExtendedKeyUsage;
     private final RedisConfig redis;
+    private final RedisOptions redisOptions;
     private final HistoryConfig history;
     private final int heldFormat;
 
@@ -35,6 +36,7 @@ public final class NodeConfig {
             boolean mayBootstrap,
             boolean requiresExtendedKeyUsage,
             RedisConfig redis,
+            RedisOptions redisOptions,
             HistoryConfig history,
             int heldFormat) {
         if (heldFormat != NOT_HELD
@@ -52,6 +54,7 @@ public final class NodeConfig {
         redis.address().ifPresent(address -> server.requireOwnPort(RedisConfig.ADDRESS, address));
         this.server = server;
         this.redis = redis;
+        this.redisOptions = redisOptions;
         this.history = history;
         this.heldFormat = heldFormat;
         this.stateMib = stateMib;
@@ -62,7 +65,14 @@ public final class NodeConfig {
     /** Returns the given configuration, with the defaults for all other settings. */
     public static NodeConfig of(ServerConfig server) {
         return new NodeConfig(
-                server, 0, true, true, RedisConfig.DEFAULT, HistoryConfig.DEFAULT, NOT_HELD);
+                server,
+                0,
+                true,
+                true,
+                RedisConfig.DEFAULT,
+                RedisOptions.DEFAULT,
+                HistoryConfig.DEFAULT,
+                NOT_HELD);
     }
 
     /** Returns the node's identity, addresses, members and limits. */
@@ -97,6 +107,22 @@ public final class NodeConfig {
         return redis;
     }
 
+    public RedisOptions redisOptions() {
+        return redisOptions;
+    }
+
+    /** Returns where Redis clients reach this node; empty if it has no Redis port. */
+    public Optional<HostPort> advertisedRedisAddress() {
+        return redis.address()
+                .map(bound -> redisOptions.advertisedAddress().orElse(reachable(bound)));
+    }
+
+    private HostPort reachable(HostPort bound) {
+        return bound.isWildcard()
+                ? new HostPort(server.self().client().host(), bound.port())
+                : bound;
+    }
+
     public HistoryConfig history() {
         return history;
     }
@@ -124,7 +150,10 @@ public final class NodeConfig {
         requireDefault(HOLD_FORMAT, heldFormat == NOT_HELD);
         requireDefault(EXTENDED_KEY_USAGE, requiresExtendedKeyUsage);
         requireDefault(RedisConfig.ADDRESS, redis.address().isEmpty());
-        requireDefault(RedisConfig.MAX_TTL, redis.maxTtl().equals(RedisConfig.DEFAULT.maxTtl()));
+        requireDefault(
+                RedisConfig.MAX_TTL, redisOptions.grace().equals(RedisOptions.DEFAULT.grace()));
+        requireDefault(RedisOptions.DATABASES, redisOptions.databases() == 1);
+        requireDefault(RedisOptions.ADVERTISED_ADDRESS, redisOptions.advertisedAddress().isEmpty());
         requireDefault(RedisConfig.ALLOW_NO_EXPIRY, !redis.allowsNoExpiry());
         requireDefault(
                 HistoryConfig.RETENTION,

@@ -8,6 +8,7 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.KeyLimits;
 
 import java.io.IOException;
 
@@ -36,6 +37,7 @@ final class CommandCodec {
             case FORCE_RELEASE -> DISK.writeFirst(out, body, 4);
             case RESIZE_SEMAPHORE -> DISK.writeFirst(out, body, 5);
             case COUNT_DOWN -> DISK.writeFirst(out, body, 6);
+            case SET_KEY_LIMITS -> DISK.writeFirst(out, ((Command.SetKeyLimits) body).limits(), 2);
             case ATTRIBUTED -> writeAttributed(out, (Command.Attributed) body);
             default -> DISK.write(out, body);
         }
@@ -59,6 +61,8 @@ final class CommandCodec {
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
+                    case SET_KEY_LIMITS ->
+                            new Command.SetKeyLimits(DISK.readFirst(in, KeyLimits.class, 2));
                     case ATTRIBUTED -> readAttributed(in);
                     default -> DISK.read(in, kind.body());
                 };

@@ -70,7 +70,7 @@ public final class SnapshotCodec {
         }
         StoredCodec.write(out, snapshot.format(), snapshot.deferred());
         if (hasKeys(snapshot.format())) {
-            DISK.write(out, snapshot.keyLimits());
+            DISK.writeFirst(out, snapshot.keyLimits(), keyLimitFields(snapshot.format()));
         }
         out.writeChecksum();
         out.flush();
@@ -148,7 +148,9 @@ public final class SnapshotCodec {
                 readList(sessionCount, () -> readSession(in, format), isKept),
                 readList(lockCount, () -> locks.read(in), isKept),
                 StoredCodec.readDeferred(in, format),
-                hasKeys(format) ? DISK.read(in, KeyLimits.class) : KeyLimits.NONE);
+                hasKeys(format)
+                        ? DISK.readFirst(in, KeyLimits.class, keyLimitFields(format))
+                        : KeyLimits.NONE);
     }
 
     private static void writeSessionless(FieldWriter out, Snapshot snapshot) throws IOException {
@@ -215,6 +217,10 @@ public final class SnapshotCodec {
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls come with later formats");
         }
+    }
+
+    private static int keyLimitFields(int format) {
+        return format >= Snapshot.NESTING_FORMAT ? 4 : 2;
     }
 
     private static boolean hasKeys(int format) {

@@ -39,6 +39,7 @@ public final class LockHistory implements AutoCloseable {
     private static final long ANSWER_MILLIS = 1_500;
 
     private static final int MAX_QUESTIONS = 16;
+    private static final int MAX_UNLOGGED = 16_384;
     private static final int MAX_BUSIEST = 100;
     private static final int MAX_SAMPLED_QUEUES = 1_000;
 
@@ -80,6 +81,7 @@ public final class LockHistory implements AutoCloseable {
     private final EntryQueue queue =
             new EntryQueue(EntryQueue.CAPACITY_BYTES, () -> LockSupport.unpark(thread), dropped);
     private final BlockingQueue<Question> questions = new ArrayBlockingQueue<>(MAX_QUESTIONS);
+    private final BlockingQueue<LockName> unlogged = new ArrayBlockingQueue<>(MAX_UNLOGGED);
     private volatile @Nullable ClockAnnouncer announcer;
     private volatile boolean isClosing;
 
@@ -126,6 +128,11 @@ public final class LockHistory implements AutoCloseable {
     }
 
     // -- any thread
+
+    /** Counts a failed try that was answered without a log entry, if there is room for it. */
+    public void failedUnlogged(LockName name) {
+        boolean unused = unlogged.offer(name);
+    }
 
     /** Returns how many entries were not recorded, in whole or in part, since the start. */
     public long droppedEntries() {
@@ -217,6 +224,7 @@ public final class LockHistory implements AutoCloseable {
         try {
             keeper.open(node.clusterId());
             drain();
+            countUnlogged();
             sampleQueues();
             expireIfDue();
             if (question != null && !question.response().isDone()) {
@@ -278,6 +286,14 @@ public final class LockHistory implements AutoCloseable {
                 recorder.clock().learn(clock);
             }
             leader.announceIfDue();
+        }
+    }
+
+    private void countUnlogged() {
+        AppliedEntry tries = new AppliedEntry();
+        if (unlogged.drainTo(tries.failed) > 0) {
+            long nowMillis = epochMillis.getAsLong();
+            busy.count(tries, nowMillis, nowMillis);
         }
     }
 

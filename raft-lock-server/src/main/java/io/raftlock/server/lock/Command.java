@@ -140,7 +140,14 @@ public sealed interface Command {
     }
 
     /** Sets how long the keys of the Redis port may live. */
-    record SetKeyLimits(KeyLimits limits) implements Command {}
+    record SetKeyLimits(KeyLimits limits) implements Command {
+        @Override
+        public Kind kind() {
+            return limits.equals(limits.inFormat(Snapshot.LIFETIMES_FORMAT))
+                    ? Kind.SET_KEY_LIMITS
+                    : Kind.SET_KEY_LIMITS_WITH_GRACE;
+        }
+    }
 
     /**
      * An operator's command that may end holds, with who sent it and why. Has the effect of that
@@ -229,7 +236,9 @@ public sealed interface Command {
 
         @Override
         public int requiredFormat() {
-            return Math.max(kind().format(), extras.format());
+            return request instanceof Request.Transact keys && keys.transaction().comparesVersions()
+                    ? Snapshot.NESTING_FORMAT
+                    : Math.max(kind().format(), extras.format());
         }
 
         private Kind kindOfAcquire(LockRequest lock) {
@@ -324,6 +333,7 @@ public sealed interface Command {
         SET_KEY_LIMITS(34, Snapshot.LIFETIMES_FORMAT, SetKeyLimits.class),
         ATTRIBUTED(35, Snapshot.NESTING_FORMAT, Attributed.class),
         ANNOUNCE_CLOCK(36, Snapshot.NESTING_FORMAT, AnnounceClock.class),
+        SET_KEY_LIMITS_WITH_GRACE(37, Snapshot.NESTING_FORMAT, SetKeyLimits.class),
         MALFORMED(0, 1, Malformed.class);
 
         private static final KindTable<Kind> TABLE =

@@ -10,6 +10,7 @@ import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyTransaction.Action;
 import io.raftlock.protocol.KeyTransaction.Change;
+import io.raftlock.protocol.KeyVersion;
 import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,11 @@ final class KeyCommands {
     private final Locks locks;
     private final Quotas quotas;
     private final Claims claims;
+    private final Rules rules;
     private KeyLimits limits = KeyLimits.NONE;
 
-    KeyCommands(Locks locks, Quotas quotas, Claims claims) {
+    KeyCommands(Locks locks, Quotas quotas, Claims claims, Rules rules) {
+        this.rules = rules;
         this.locks = locks;
         this.quotas = quotas;
         this.claims = claims;
@@ -41,10 +44,11 @@ final class KeyCommands {
 
     /** Keys that have more time left than the new limit keep it. */
     Outcome setLimits(KeyLimits next) {
-        if (!RequestBounds.isDuration(next.maxTtlMillis())) {
+        if (!RequestBounds.isDuration(next.maxTtlMillis())
+                || !RequestBounds.isDuration(next.graceMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        limits = next;
+        limits = next.withLongest(Math.max(limits.longestMillis(), next.longestMillis()));
         return new Outcome.Done();
     }
 
@@ -61,11 +65,7 @@ final class KeyCommands {
     Outcome transact(
             LogPosition at, Session session, KeyTransaction transaction, List<LockName> passed) {
         List<LockName> names = transaction.keys();
-        long trueTests = 0;
-        for (int index = 0; index < transaction.tests().size(); index++) {
-            KeyTransaction.Test test = transaction.tests().get(index);
-            trueTests |= isTrue(test, names.get(test.key()), passed) ? 1L << index : 0;
-        }
+        long trueTests = trueTests(transaction, passed);
         List<Change> changes = new ArrayList<>(names.size());
         List<LockName> taken = new ArrayList<>(names.size());
         for (KeyTransaction.Step step : transaction.steps()) {
@@ -91,11 +91,45 @@ final class KeyCommands {
         List<@Nullable Grant> before = new ArrayList<>(names.size());
         names.forEach(name -> before.add(keyOf(name)));
         changes.forEach(change -> make(at, session, names.get(change.key()), change));
+        if (rules.tracksLongestExpiry()) {
+            changes.forEach(change -> noteExpiry(keyOf(names.get(change.key()))));
+        }
         if (changes.isEmpty()) {
             transaction.taken().forEach(name -> claims.reports().failed(Claim.key(name)));
         }
         return new Outcome.Transacted(
                 new KeyResult(trueTests, !taken.isEmpty(), describe(transaction, before)));
+    }
+
+    /**
+     * Returns the result of a transaction that would be accepted and change nothing, or null. A TTL
+     * needs the clock of an entry, so it rules this out too.
+     */
+    @Nullable KeyResult dryRun(KeyTransaction transaction) {
+        for (KeyTransaction.Test test : transaction.tests()) {
+            if (test.check() == KeyTransaction.Check.TTL_BELOW) {
+                return null;
+            }
+        }
+        long trueTests = trueTests(transaction, List.of());
+        for (KeyTransaction.Step step : transaction.steps()) {
+            if (step.guard().admits(trueTests)
+                    || objectionToExpiry(step.change().action(), step.change().millis()) != null) {
+                return null;
+            }
+        }
+        List<@Nullable Grant> keys = new ArrayList<>(transaction.keys().size());
+        transaction.keys().forEach(name -> keys.add(keyOf(name)));
+        return new KeyResult(trueTests, false, describe(transaction, keys));
+    }
+
+    private long trueTests(KeyTransaction transaction, List<LockName> passed) {
+        long trueTests = 0;
+        for (int index = 0; index < transaction.tests().size(); index++) {
+            KeyTransaction.Test test = transaction.tests().get(index);
+            trueTests |= isTrue(test, transaction.keys().get(test.key()), passed) ? 1L << index : 0;
+        }
+        return trueTests;
     }
 
     private boolean isTrue(KeyTransaction.Test test, LockName name, List<LockName> passed) {
@@ -106,10 +140,15 @@ final class KeyCommands {
             case VALUE_IS -> key != null && test.value().equals(valueOf(key));
             case VALUE_STARTS_WITH -> key != null && valueOf(key).startsWith(test.value());
             case TTL_BELOW -> key != null && key.hasDeadline() && ttlMillis(key) < test.millis();
+            case VERSION_IS ->
+                    key != null
+                            && test.equals(
+                                    new KeyVersion(true, key.token(), key.deadlineMillis())
+                                            .toTest(test.key()));
         };
     }
 
-    private boolean exists(LockName name) {
+    boolean exists(LockName name) {
         return locks.find(name) != null || locks.latches().has(name);
     }
 
@@ -211,6 +250,12 @@ final class KeyCommands {
                                         client,
                                         change.value());
                             });
+        }
+    }
+
+    private void noteExpiry(@Nullable Grant key) {
+        if (key != null && ttlMillis(key) > limits.longestMillis()) {
+            limits = limits.withLongest(ttlMillis(key));
         }
     }
 

@@ -50,7 +50,7 @@ final class LockCommands {
         this.rules = rules;
         stored = new StoredCommands(locks, quotas, claims, waits, rules);
         reservations = new ReservationCommands(locks, quotas, claims, rules);
-        keys = new KeyCommands(locks, quotas, claims);
+        keys = new KeyCommands(locks, quotas, claims, rules);
     }
 
     KeyCommands keys() {

@@ -32,6 +32,7 @@ public final class LockStateMachine {
     private final Quotas quotas;
     private final Inventory inventory;
     private final HoldReports reports;
+    private final KeyReads keyReads;
     private final Claims claims;
     private final LockCommands lockCommands;
     private final SessionCommands sessionCommands;
@@ -77,6 +78,7 @@ public final class LockStateMachine {
         clockMillis = from.clockMillis();
         membership = from.membership();
         sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
+        keyReads = new KeyReads(sessions, access, locks, lockCommands.keys());
         inventory = new Inventory(sessions, locks, access);
         for (SessionRecord saved : from.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
@@ -167,7 +169,7 @@ public final class LockStateMachine {
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
                     recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
             case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
-            case SET_KEY_LIMITS ->
+            case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE ->
                     lockCommands.keys().setLimits(((Command.SetKeyLimits) command).limits());
             case STAMP -> doDeferredWork(at);
             case RAISE_FORMAT -> raiseFormat(at, (Command.RaiseFormat) command);
@@ -213,6 +215,10 @@ public final class LockStateMachine {
                 locks.snapshot(),
                 passing.snapshot(List.copyOf(locks.deferred())),
                 keyLimits());
+    }
+
+    public KeyReads keyReads() {
+        return keyReads;
     }
 
     public KeyLimits keyLimits() {

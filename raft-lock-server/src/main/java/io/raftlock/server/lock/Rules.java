@@ -50,6 +50,11 @@ final class Rules {
         return format >= Snapshot.NESTING_FORMAT;
     }
 
+    /** In format 6, the limit on expiries is the grace period, so a restore need not know them. */
+    boolean tracksLongestExpiry() {
+        return format >= Snapshot.NESTING_FORMAT;
+    }
+
     /** Before format 6, a request for more permits than there are waits and blocks the queue. */
     boolean refusesOversizedRequests() {
         return isFormat6();

@@ -45,7 +45,12 @@ final class CommonFormat {
 
     /** Returns why the command cannot be proposed, or null if it can. */
     Response.@Nullable Refused objectionTo(Command command) {
-        if (includes(command.requiredFormat())) {
+        return objectionTo(command.requiredFormat());
+    }
+
+    /** Returns why that format cannot be used, or null if it can. */
+    Response.@Nullable Refused objectionTo(int format) {
+        if (includes(format)) {
             return null;
         }
         return clock.nanos() - leadsSinceNanos < SEARCH_NANOS

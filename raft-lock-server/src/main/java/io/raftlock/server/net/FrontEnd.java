@@ -131,6 +131,7 @@ public final class FrontEnd {
     /** Sets what answers requests for the history. To be called before clients are served. */
     public void serveHistory(HistorySource history) {
         router.inspections().serveHistory(history);
+        router.keys().reportTo(history::failedUnlogged);
     }
 
     /** Writes what was added since the last call. */

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -23,4 +24,7 @@ public interface HistorySource {
      * @param isVisible whether the caller may inspect the lock with that name
      */
     CompletableFuture<Response> ask(Request request, Predicate<String> isVisible);
+
+    /** Counts a failed try that was answered without a log entry. */
+    default void failedUnlogged(LockName name) {}
 }

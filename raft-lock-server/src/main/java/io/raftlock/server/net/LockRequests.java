@@ -89,7 +89,10 @@ final class LockRequests {
                             quotas.use(state.quotas().table());
                             memory.observe(state);
                             tries.check(state);
-                            areKeyLimitsSet = state.keyLimits().equals(keyLimits);
+                            areKeyLimitsSet =
+                                    state.keyLimits()
+                                            .withLongest(0)
+                                            .equals(keyLimits.inFormat(state.format()));
                             return state.cachedCount() > 0;
                         });
     }
@@ -190,7 +193,8 @@ final class LockRequests {
             ClientConnection from, long callId, Command.Numbered command, List<LockName> taken) {
         if (!areKeyLimitsSet) {
             // Only now, so that a cluster that never serves a key keeps a short grace period.
-            log.offer(new Command.SetKeyLimits(keyLimits), verdict -> {});
+            int known = log.read(LockStateMachine::format);
+            log.offer(new Command.SetKeyLimits(keyLimits.inFormat(known)), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));
         } else if (taken.isEmpty()) {
             memory.offer(command, verdict -> answer(from, callId, command, verdict));

@@ -35,6 +35,11 @@ public interface NodeFacts {
         return KeyLimits.NONE;
     }
 
+    /** Returns where Redis clients reach this node, or an empty text if it has no such port. */
+    default String redisAddress() {
+        return "";
+    }
+
     /** Returns the version and start time of this node, or a refusal if it is only simulated. */
     default Response info() {
         return new Response.Refused(

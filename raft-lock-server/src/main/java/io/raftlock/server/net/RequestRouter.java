@@ -33,6 +33,7 @@ public final class RequestRouter {
     private final AdministrativeRequests operators;
     private final ClientQuotas quotas = new ClientQuotas();
     private final LockRequests locks;
+    private final KeyRequests keys;
     private final Inspections inspections;
 
     private final Set<ClientConnection> connections =
@@ -71,6 +72,7 @@ public final class RequestRouter {
         locks =
                 new LockRequests(
                         log, format, permissions, quotas, memory, sessions, answers, facts);
+        keys = new KeyRequests(log, format, permissions, locks, answers);
         inspections =
                 new Inspections(log, clock, permissions, administration, answers, locks.times());
     }
@@ -81,6 +83,10 @@ public final class RequestRouter {
 
     LockRequests locks() {
         return locks;
+    }
+
+    KeyRequests keys() {
+        return keys;
     }
 
     void opened(ClientConnection connection) {
@@ -157,6 +163,8 @@ public final class RequestRouter {
             case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->
                     administration.handle(request, response -> from.send(callId, response));
             case DESCRIBE_NODE -> from.send(callId, facts.info());
+            case DESCRIBE_REDIS_PORT ->
+                    from.send(callId, new Response.RedisPort(facts.redisAddress()));
             case DESCRIBE_EXPOSURE -> from.send(callId, new Response.Exposure(facts.exposure()));
 
             // The leader serves sessions.
@@ -180,6 +188,18 @@ public final class RequestRouter {
                             from,
                             callId,
                             () -> calls.keepAlive(from, frame, (Request.KeepAlive) request));
+            case FIRST_ATTEMPT -> {
+                Request.Transact transact = ((Request.FirstAttempt) request).request();
+                if (leads(from, callId) && calls.isAllowed(from, callId, transact.session())) {
+                    keys.firstAttempt(from, callId, transact);
+                }
+            }
+            case READ_VERSIONS -> {
+                Request.ReadVersions read = (Request.ReadVersions) request;
+                if (leads(from, callId) && calls.isAllowed(from, callId, read.session())) {
+                    keys.readVersions(from, callId, read);
+                }
+            }
             case IN_USE -> inUse(from, callId, (Request.InUse) request);
             case CALLER_LEFT -> callerLeft(from, callId, (Request.CallerLeft) request);
             case ACQUIRE,

@@ -22,9 +22,11 @@ final class Backlog {
 
     private static final Reply CONNECTION_FULL =
             new Reply.Failure(
-                    "ERR too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands and %d MiB"
-                            .formatted(
-                                    MAX_COMMANDS_PER_CONNECTION, MAX_BYTES_PER_CONNECTION >> 20));
+                    Refusal.POLICY
+                            + "too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands and %d MiB"
+                                    .formatted(
+                                            MAX_COMMANDS_PER_CONNECTION,
+                                            MAX_BYTES_PER_CONNECTION >> 20));
     private static final Reply NODE_FULL =
             new Reply.Failure(
                     "TRYAGAIN the pipelines of all clients together exceed this node's limit, so this command was not run: try again, with pipelines of up to 100 commands");

@@ -10,12 +10,16 @@ import io.raftlock.protocol.KeyTransaction.Change;
 import io.raftlock.protocol.KeyTransaction.Check;
 import io.raftlock.protocol.KeyTransaction.Guard;
 import io.raftlock.protocol.KeyTransaction.Test;
+import io.raftlock.protocol.KeyVersion;
+import io.raftlock.protocol.LockName;
 import io.raftlock.server.redis.LuaValues.Ttl;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One way through a command or script: what it assumes about the keys, and what it would change.
@@ -32,6 +36,7 @@ final class Branch {
     /** By key, the net effect of all its writes so far. */
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
+    private final Map<String, Integer> keysByWord = new HashMap<>(2);
     private Guard assumed;
 
     Branch(Questions questions, Guard assumed) {
@@ -59,7 +64,16 @@ final class Branch {
     }
 
     int key(String word) {
-        return questions.key(word);
+        // Decoding costs as much as many steps of a script, so it is done once per word.
+        return keysByWord.computeIfAbsent(word, unknown -> key(questions.names().of(word)));
+    }
+
+    int key(LockName name) {
+        return questions.key(name);
+    }
+
+    int database() {
+        return questions.names().database();
     }
 
     void spend(int steps) {
@@ -84,6 +98,13 @@ final class Branch {
     boolean hadPrefix(int key, String prefix) {
         return prefix.length() <= KeyTransaction.MAX_VALUE_BYTES
                 && assume(new Test(key, Check.VALUE_STARTS_WITH, Words.value(prefix), 0));
+    }
+
+    boolean hadVersion(int key, KeyVersion version) {
+        if (!version.exists()) {
+            return !existed(key);
+        }
+        return version.token() == 0 ? existed(key) && !wasKey(key) : assume(version.toTest(key));
     }
 
     /** A key that exists has at least one millisecond left. */

@@ -2,12 +2,14 @@ package io.raftlock.server.redis;
 
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Understands the commands of one connection, and keeps what they set for it. */
@@ -34,37 +36,64 @@ final class Commands {
                     "cluster_enabled:0",
                     "");
 
-    private static final String NO_TRANSACTIONS =
-            "ERR raft-lock serves locks and is not a cache, and has no MULTI: use a script, or a pipeline without a transaction";
+    private static final Set<String> ENDS_MULTI = Set.of("EXEC", "DISCARD", "QUIT");
 
     /** What all connections of the port share. */
-    record Shared(Upstreams upstreams, Scripts scripts, RedisMetrics metrics) {}
+    record Shared(
+            Upstreams upstreams,
+            Scripts scripts,
+            RedisMetrics metrics,
+            Sentinel.Service service,
+            int databases) {}
+
+    /** What the port learns about a connection. */
+    interface Events {
+        /** The leader has accepted the caller. */
+        void identified();
+
+        void subscribed();
+    }
 
     private final Shared shared;
     private final long id;
-    private final Runnable identified;
+    private final Events events;
+    private final Multi multi;
+    private final Sentinel sentinel;
     private RedisCaller caller;
     private int version = 2;
     private Reply name = Reply.NIL;
-    private boolean isInMulti;
+    private KeyNames names = KeyNames.DEFAULT;
     private boolean hasQuit;
     private boolean hasGone;
     private boolean isIdentified;
     private @Nullable QueuedAcquire acquire;
 
-    /**
-     * @param identified run when the leader has accepted the caller
-     */
-    Commands(Shared shared, long id, String host, Runnable identified) {
+    Commands(Shared shared, long id, String host, Events events) {
         this.shared = shared;
         this.id = id;
-        this.identified = identified;
+        this.events = events;
+        multi = new Multi(shared.scripts());
+        sentinel = new Sentinel(shared.service());
         caller = new RedisCaller(host, null);
     }
 
     /** Returns the version of RESP for replies. */
     int version() {
         return version;
+    }
+
+    String host() {
+        return caller.host();
+    }
+
+    /** Returns a message for the connection's subscriptions, or null. */
+    @Nullable Reply news() {
+        return sentinel.news();
+    }
+
+    /** The next command could not be read. */
+    void missed() {
+        multi.missed();
     }
 
     boolean hasQuit() {
@@ -86,33 +115,33 @@ final class Commands {
      */
     Task understand(List<String> words) {
         String command = Words.upper(words.get(0));
-        if (isInMulti || command.equals("MULTI")) {
-            // Clients send a transaction without waiting for the error: none of it may run.
-            isInMulti = !command.equals("EXEC") && !command.equals("DISCARD");
-            throw new Refusal(
-                    NO_TRANSACTIONS
-                            + (isInMulti
-                                    ? " (all commands are refused until EXEC or DISCARD)"
-                                    : ""));
+        if (multi.isOpen() && !ENDS_MULTI.contains(command)) {
+            return Task.done(multi.queue(command, words));
         }
-        if (KeyCalls.isCommand(command)) {
-            return transact(Plan.ofCommand(words));
-        }
-        try {
-            return other(command, words);
-        } catch (UnsupportedScript refused) {
-            shared.metrics().scriptRefused(caller, refused);
-            throw refused;
-        }
+        return KeyCalls.isCommand(command)
+                ? transact(Plan.ofCommand(names, words))
+                : other(command, words);
     }
 
     private Task other(String command, List<String> words) {
         return switch (command) {
-            case "EVAL" -> transact(shared.scripts().plan(words, false));
-            case "EVALSHA" -> transact(shared.scripts().plan(words, true));
+            case "EVAL", "EVALSHA" -> transact(new Plan(names, shared.scripts().walk(words)));
+            case "WATCH" -> watch(multi.watch(words, names));
+            case "UNWATCH" -> done(multi::reset);
+            case "MULTI" -> done(multi::begin);
+            case "EXEC" -> transact(multi.exec(names));
+            case "DISCARD" -> {
+                if (!multi.isOpen()) {
+                    throw new Refusal("ERR DISCARD without MULTI");
+                }
+                yield done(multi::reset);
+            }
+            case "SENTINEL" -> sentinel.command(words);
+            case "SUBSCRIBE" -> sentinel.subscribe(words, events::subscribed);
+            case "UNSUBSCRIBE" -> sentinel.unsubscribe(words);
             case "SCRIPT" -> Task.done(shared.scripts().manage(words));
             case "RAFTLOCK.TOKEN" -> token(words);
-            case "RAFTLOCK.ACQUIRE" -> acquire(new QueuedAcquire(shared.upstreams(), words));
+            case "RAFTLOCK.ACQUIRE" -> acquire(new QueuedAcquire(shared.upstreams(), names, words));
             case "HELLO" -> hello(words);
             case "AUTH" -> auth(words);
             case "PING" -> ping(words);
@@ -124,11 +153,30 @@ final class Commands {
             case "CLIENT" -> Task.done(client(words));
             case "INFO" -> Task.done(new Reply.Bulk(INFO));
             case "QUIT" -> Task.alone(this::quit);
-            case "CLUSTER", "SENTINEL", "READONLY", "ASKING" ->
+            case "CLUSTER", "READONLY", "ASKING" ->
                     throw new Refusal(
-                            "ERR raft-lock has no cluster mode and no Sentinel: connect to any one node as to a single Redis server");
+                            "ERR raft-lock has no cluster mode: use the nodes as Sentinels, or one of them as a single Redis server");
             default -> throw Refusal.notALockCommand(words.get(0));
         };
+    }
+
+    private static Task done(Runnable change) {
+        change.run();
+        return Task.done(Reply.OK);
+    }
+
+    private Task watch(List<LockName> keys) {
+        return Task.alone(
+                () ->
+                        shared.upstreams()
+                                .of(caller)
+                                .readVersions(keys)
+                                .thenApply(
+                                        versions -> {
+                                            accepted();
+                                            multi.watched(keys, versions);
+                                            return Reply.OK;
+                                        }));
     }
 
     private Task transact(Plan plan) {
@@ -153,7 +201,7 @@ final class Commands {
     private void accepted() {
         if (!isIdentified) {
             isIdentified = true;
-            identified.run();
+            events.identified();
         }
     }
 
@@ -161,6 +209,7 @@ final class Commands {
         Words.requireCount(words, 3, 3);
         return transact(
                 new Plan(
+                        names,
                         branch -> {
                             int key = branch.key(words.get(1));
                             return branch.hadValue(key, words.get(2))
@@ -248,15 +297,28 @@ final class Commands {
     /** Load balancers check with it, so a node without a leader does not pass. */
     private Task ping(List<String> words) {
         Words.requireCount(words, 1, 2);
+        if (sentinel.isSubscribed() && version == 2) {
+            Reply text = new Reply.Bulk(words.size() == 1 ? "" : words.get(1));
+            return Task.done(new Reply.Array(List.of(new Reply.Bulk("pong"), text)));
+        }
         Reply pong = words.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(words.get(1));
         return Task.alone(() -> shared.upstreams().awaitLeader().thenApply(known -> pong));
     }
 
-    private static Task select(List<String> words) {
+    private Task select(List<String> words) {
         Words.requireCount(words, 2, 2);
-        if (Words.integer(words.get(1)) != 0) {
-            throw new Refusal("ERR raft-lock has only database 0: put a prefix into the keys");
+        long database = Words.integer(words.get(1));
+        if (database < 0 || database >= shared.databases()) {
+            throw Refusal.byPolicy(
+                    ("there is no database %d: use %s, or stop all Redis clients and set"
+                                    + " redis.databases (at most 16) on all nodes")
+                            .formatted(
+                                    database,
+                                    shared.databases() == 1
+                                            ? "0"
+                                            : "0 to " + (shared.databases() - 1)));
         }
+        names = new KeyNames((int) database);
         return Task.done(Reply.OK);
     }
 

@@ -22,11 +22,11 @@ final class KeyCalls {
     private static final Set<String> COMMANDS =
             Set.of(
                     "SET", "SETNX", "GET", "MGET", "EXISTS", "TTL", "PTTL", "EXPIRE", "PEXPIRE",
-                    "DEL", "UNLINK", "DELEX");
+                    "DEL", "UNLINK", "DELEX", "GETDEL");
 
-    /** These make a lock only together with other commands. */
+    /** These make a lock only together with other commands, in a script or a transaction. */
     private static final Set<String> ONLY_IN_SCRIPTS =
-            Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE");
+            Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE", "SELECT");
 
     private static final long SECOND_MILLIS = 1_000;
 
@@ -50,16 +50,20 @@ final class KeyCalls {
         return COMMANDS.contains(upperCase);
     }
 
+    static boolean isInScripts(String upperCase) {
+        return isCommand(upperCase) || ONLY_IN_SCRIPTS.contains(upperCase);
+    }
+
     static void requireInScripts(String command) {
         String name = Words.upper(command);
-        if (!isCommand(name) && !ONLY_IN_SCRIPTS.contains(name)) {
+        if (!isInScripts(name)) {
             throw new UnsupportedScript("calls " + Words.shown(name));
         }
     }
 
     static Refusal unconditionalSet() {
-        return new Refusal(
-                "ERR SET without a condition is not a lock, and raft-lock is not a cache: use SET key value NX PX milliseconds");
+        return Refusal.byPolicy(
+                "SET without a condition is not a lock, and raft-lock is not a cache: use SET key value NX PX milliseconds");
     }
 
     Object run() {
@@ -79,6 +83,8 @@ final class KeyCalls {
             case "EXPIRE" -> expire(SECOND_MILLIS);
             case "PEXPIRE" -> expire(1);
             case "DEL", "UNLINK" -> countKeys(this::delete);
+            case "GETDEL" -> getAndDelete();
+            case "SELECT" -> select();
             case "DELEX" -> deleteIfEqual();
             default -> throw Refusal.notALockCommand(command);
         };
@@ -102,8 +108,8 @@ final class KeyCalls {
                     && hasOperand) {
                 millis = expiry(++at, option.equals("EX") ? SECOND_MILLIS : 1);
             } else {
-                throw new Refusal(
-                        "ERR syntax error: SET takes one of NX, XX and IFEQ value, and one of EX seconds and PX milliseconds");
+                throw Refusal.byPolicy(
+                        "SET takes one of NX, XX and IFEQ value, and one of EX seconds and PX milliseconds");
             }
         }
         int key = key(1);
@@ -183,7 +189,7 @@ final class KeyCalls {
     private Object expire(long unitMillis) {
         requireCount(3, Integer.MAX_VALUE);
         if (arguments.size() > 3) {
-            throw new Refusal("ERR %s takes no options here: leave them out".formatted(command));
+            throw Refusal.byPolicy("%s takes no options here: leave them out".formatted(command));
         }
         int key = key(1);
         LuaValues.@Nullable Ttl ttl =
@@ -210,10 +216,26 @@ final class KeyCalls {
         return isKey;
     }
 
+    private Object getAndDelete() {
+        int key = onlyKey();
+        Object value = branch.value(key);
+        boolean unused = delete(key);
+        return value;
+    }
+
+    private Object select() {
+        requireCount(2, 2);
+        if (Words.integer(word(1)) != branch.database()) {
+            throw Refusal.byPolicy(
+                    "a script or transaction may select only the database of its connection: select the database when connecting");
+        }
+        return ok();
+    }
+
     private Object deleteIfEqual() {
         requireCount(2, 4);
         if (arguments.size() > 2 && (arguments.size() < 4 || !word(2).equalsIgnoreCase("IFEQ"))) {
-            throw new Refusal("ERR syntax error: DELEX takes a key, and optionally IFEQ value");
+            throw Refusal.byPolicy("DELEX takes a key, and optionally IFEQ value");
         }
         int key = key(1);
         return (arguments.size() == 2 || hasValue(key, word(3))) && delete(key) ? 1.0 : 0.0;

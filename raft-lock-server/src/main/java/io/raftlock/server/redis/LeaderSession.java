@@ -79,6 +79,11 @@ final class LeaderSession {
         return other.equals(id);
     }
 
+    /** Returns the protocol version of the link to the leader, or 0 without one. */
+    int leaderVersion() {
+        return link == null ? 0 : link.version();
+    }
+
     boolean isOpen() {
         return id != null;
     }
@@ -160,7 +165,7 @@ final class LeaderSession {
                                     ? "NOAUTH Authentication required: send AUTH user secret"
                                     : "WRONGPASS " + refused.message()));
         } else if (refused.code() != ErrorCode.SESSION_EXPIRED) {
-            owner.refused(new Refusal("ERR " + refused.message()));
+            owner.refused(Refusal.byPolicy(refused.message()));
         }
     }
 

@@ -34,10 +34,6 @@ final class LuaParser {
                     Map.entry("*", 6),
                     Map.entry("/", 6));
     private static final Set<String> BLOCK_ENDS = Set.of("end", "else", "elseif");
-    private static final Set<Expression> COMMAND_CALLS =
-            Set.of(
-                    new Lua.Index(new Lua.Name("redis"), new Constant("call")),
-                    new Lua.Index(new Lua.Name("redis"), new Constant("pcall")));
 
     private final List<Token> tokens;
     private int at;
@@ -51,7 +47,7 @@ final class LuaParser {
     /**
      * Parses a script.
      *
-     * @throws UnsupportedScript if it is outside the subset, or names a command that is
+     * @throws UnsupportedScript if it is outside the subset
      */
     static Block parse(String source) {
         if (source.length() > MAX_SCRIPT_BYTES) {
@@ -263,13 +259,6 @@ final class LuaParser {
         expect("(");
         List<Expression> arguments = is(")") ? List.of() : expressions();
         expect(")");
-        // Already here, so that SCRIPT LOAD refuses the scripts of a cache or a queue.
-        if (COMMAND_CALLS.contains(function)
-                && !arguments.isEmpty()
-                && arguments.get(0) instanceof Constant first
-                && first.value() instanceof String command) {
-            KeyCalls.requireInScripts(command);
-        }
         return new Lua.Call(function, arguments);
     }
 

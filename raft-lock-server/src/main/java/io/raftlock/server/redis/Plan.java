@@ -31,7 +31,7 @@ final class Plan {
 
     private record Ending(Guard guard, Answer answer) {}
 
-    private final Questions questions = new Questions();
+    private final Questions questions;
     private final List<Ending> endings = new ArrayList<>(2);
     private final KeyTransaction transaction;
     private boolean readsValues;
@@ -43,7 +43,8 @@ final class Plan {
      * @param walk follows one, and returns its result as one of the {@link LuaValues}
      * @throws Refusal if a branch would fail, or is not understood
      */
-    Plan(Function<Branch, Object> walk) {
+    Plan(KeyNames names, Function<Branch, Object> walk) {
+        questions = new Questions(names);
         Map<Change, Set<Guard>> changes = new LinkedHashMap<>();
         Deque<Guard> open = new ArrayDeque<>(List.of(Guard.ALWAYS));
         while (!open.isEmpty()) {
@@ -67,12 +68,8 @@ final class Plan {
         transaction = new KeyTransaction(questions.keys(), questions.tests(), steps, readsValues);
     }
 
-    static Plan ofCommand(List<String> words) {
-        return new Plan(branch -> new KeyCalls(branch, words).run());
-    }
-
-    static Plan ofScript(Lua.Block script, List<String> keys, List<String> arguments) {
-        return new Plan(branch -> new LuaWalk(branch, keys, arguments).resultOf(script));
+    static Plan ofCommand(KeyNames names, List<String> words) {
+        return new Plan(names, branch -> new KeyCalls(branch, words).run());
     }
 
     /** Adds a guard. Two that differ in the result of one test become one without that test. */
@@ -126,7 +123,9 @@ final class Plan {
     }
 
     private static Reply constant(Object value) {
-        if (value instanceof Double number) {
+        if (value instanceof Reply reply) {
+            return reply;
+        } else if (value instanceof Double number) {
             return new Reply.Int(
                     LuaValues.whole(number < 0 ? Math.ceil(number) : Math.floor(number)));
         } else if (value instanceof String text) {

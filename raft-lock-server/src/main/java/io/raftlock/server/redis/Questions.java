@@ -15,10 +15,18 @@ import java.util.List;
 final class Questions {
     static final int MAX_STEPS = 100_000;
 
-    private final List<String> words = new ArrayList<>(1);
+    private final KeyNames names;
     private final List<LockName> keys = new ArrayList<>(1);
     private final List<Test> tests = new ArrayList<>(2);
     private int stepsLeft = MAX_STEPS;
+
+    Questions(KeyNames names) {
+        this.names = names;
+    }
+
+    KeyNames names() {
+        return names;
+    }
 
     List<LockName> keys() {
         return keys;
@@ -36,18 +44,17 @@ final class Questions {
     }
 
     /** Returns the index of a key. */
-    int key(String word) {
-        int known = words.indexOf(word);
+    int key(LockName name) {
+        int known = keys.indexOf(name);
         if (known >= 0) {
             return known;
         }
         if (keys.size() == KeyTransaction.MAX_KEYS) {
-            throw new Refusal(
-                    "ERR a command or script may use at most %d keys: send several"
+            throw Refusal.byPolicy(
+                    "a command or script may use at most %d keys: send several"
                             .formatted(KeyTransaction.MAX_KEYS));
         }
-        keys.add(Words.name(word));
-        words.add(word);
+        keys.add(name);
         return keys.size() - 1;
     }
 
@@ -79,14 +86,15 @@ final class Questions {
         return null;
     }
 
-    /** Whether these assumptions say that a name is free, or which value it has. */
+    /** Whether these assumptions say that a name is free, or which value or version it has. */
     boolean showsHolder(int key, Guard assumed) {
         for (int at = 0; at < tests.size(); at++) {
             Test test = tests.get(at);
             boolean isShown =
                     test.check() == Check.EXISTS
                             ? has(assumed.ifFalse(), at)
-                            : has(assumed.ifTrue(), at) && isOfValue(test);
+                            : has(assumed.ifTrue(), at)
+                                    && (isOfValue(test) || test.check() == Check.VERSION_IS);
             if (test.key() == key && isShown) {
                 return true;
             }
@@ -106,7 +114,7 @@ final class Questions {
         return switch (test.check()) {
             case EXISTS -> true;
             case IS_KEY -> given.check() != Check.EXISTS;
-            case VALUE_IS -> given.equals(test);
+            case VALUE_IS, VERSION_IS -> given.equals(test);
             case VALUE_STARTS_WITH -> isOfValue(given) && given.value().startsWith(test.value());
             case TTL_BELOW -> given.check() == Check.TTL_BELOW && given.millis() <= test.millis();
         };

@@ -47,10 +47,10 @@ final class QueuedAcquire {
     /**
      * @throws Refusal if an argument is invalid
      */
-    QueuedAcquire(Upstreams upstreams, List<String> words) {
+    QueuedAcquire(Upstreams upstreams, KeyNames names, List<String> words) {
         Words.requireCount(words, 5, 5);
         this.upstreams = upstreams;
-        name = Words.name(words.get(1));
+        name = names.of(words.get(1));
         value = Words.value(words.get(2));
         ttlMillis = Words.integer(words.get(3));
         waitMillis = Words.integer(words.get(4));

@@ -44,9 +44,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** Refused commands in a row, beyond which no more are read until they are answered. */
     private static final int MAX_REFUSED = 4_096;
 
-    private static final Reply TOO_LARGE =
-            new Reply.Failure(
-                    "ERR a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
+    private static final Refusal TOO_LARGE =
+            Refusal.byPolicy(
+                    "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
                             .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS));
 
     /** A command, or a row of commands that have no room in the backlog. */
@@ -83,6 +83,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private boolean mustAdvance;
     private boolean awaitsTurn;
 
+    /** Whether a MULTI has arrived and its end has not. */
+    private boolean isReadingMulti;
+
     RedisConnection(
             Channel channel, Commands commands, Backlog.Share backlog, RedisMetrics metrics) {
         this.channel = channel;
@@ -99,10 +102,22 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
         int size = Backlog.sizeOf(command);
         Reply noRoom = backlog.add(size);
+        String name = command.words().isEmpty() ? "" : Words.upper(command.words().get(0));
         if (noRoom == null) {
+            isReadingMulti =
+                    name.equals("MULTI")
+                            || (isReadingMulti && !name.equals("EXEC") && !name.equals("DISCARD"));
             Slot slot = new Slot(command, size);
             unanswered.add(slot);
             unbegun.add(slot);
+            return;
+        }
+        if (noRoom instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
+            metrics.refusedByPolicy(commands.host(), new Refusal(full.line()));
+        }
+        if (isReadingMulti || Multi.changesContext(name)) {
+            // What follows would run unguarded, in part, or in another database.
+            end(noRoom);
             return;
         }
         Slot last = unanswered.peekLast();
@@ -131,6 +146,21 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** Replies with an error after all earlier replies, and closes the connection. */
     void endWith(String error) {
         end(new Reply.Failure(error));
+    }
+
+    /** Reads no further command, and closes the connection after the replies to earlier ones. */
+    void endAfterReplies() {
+        end(null);
+    }
+
+    /** Sends what is new for the connection's subscriptions. */
+    void publishNews() {
+        Reply news = isEnding || !unanswered.isEmpty() ? null : commands.news();
+        if (news != null) {
+            ByteBuf out = channel.alloc().ioBuffer();
+            news.write(out, commands.version());
+            ChannelFuture unused = channel.writeAndFlush(out);
+        }
     }
 
     @Override
@@ -227,7 +257,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private Task understand(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
-            return Task.done(TOO_LARGE);
+            commands.missed();
+            return new Task(List.of(), false, () -> CompletableFuture.failedFuture(TOO_LARGE));
         }
         try {
             return commands.understand(slot.command.words());
@@ -258,7 +289,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             // Otherwise each would wait as long again, and run long after its sender gave up.
             unbegun.forEach(waiting -> waiting.outage = refusal);
         }
-        if (slot.reply == null) {
+        if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
+            metrics.refusedByPolicy(commands.host(), refusal);
+        }
+        if (slot.reply == null && !(cause instanceof HangUp)) {
             metrics.unknown.incrementAndGet();
             CLOSED.note(
                     channel,

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.server.config.HostPort;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.gateway.GatewayNode;
@@ -44,6 +46,7 @@ public final class RedisListener implements AutoCloseable {
     private final ConnectionLimit limit;
     private final Connector connector;
     private final Commands.Shared shared;
+    private final OpenConnections open;
     private long lastId;
 
     /**
@@ -51,7 +54,8 @@ public final class RedisListener implements AutoCloseable {
      *
      * @param tls null for a node without it
      */
-    public RedisListener(ServerConfig config, GatewayNode node, @Nullable NodeTls tls) {
+    public RedisListener(NodeConfig whole, GatewayNode node, @Nullable NodeTls tls) {
+        ServerConfig config = whole.server();
         this.tls = tls == null ? null : tls.redisPort();
         int connections = config.limits().connections();
         limit =
@@ -67,11 +71,22 @@ public final class RedisListener implements AutoCloseable {
                         Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
         // The links of all members together leave the leader room for other clients.
         int links = Math.max(1, connections / (ProtocolLimits.MAX_MEMBERS + 1));
+        Upstreams upstreams =
+                new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), links);
+        HostPort own = whole.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(
-                        new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), links),
+                        upstreams,
                         new Scripts(),
-                        new RedisMetrics(limit::count));
+                        new RedisMetrics(limit::count),
+                        new Sentinel.Service(
+                                Words.of(config.cluster()),
+                                config.members().size() - 1,
+                                new Master(node, connector, own)),
+                        whole.redisOptions().databases());
+        open =
+                new OpenConnections(
+                        node, connector, upstreams, Math.min(MAX_CONNECTIONS, connections) / 2);
     }
 
     public MeterBinder metrics() {
@@ -109,9 +124,11 @@ public final class RedisListener implements AutoCloseable {
             return;
         }
         String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
-        Commands commands = new Commands(shared, ++lastId, host, () -> limit.trust(channel));
+        Commands commands = new Commands(shared, ++lastId, host, eventsOf(channel));
         RedisConnection connection =
                 new RedisConnection(channel, commands, backlog.new Share(), shared.metrics());
+        open.add(connection);
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> open.remove(connection));
         channel.pipeline()
                 .addLast(
                         tls == null
@@ -123,6 +140,22 @@ public final class RedisListener implements AutoCloseable {
                         new RespDecoder(),
                         new Backpressure(RedisConnection.CLOSED),
                         connection);
+    }
+
+    private Commands.Events eventsOf(Channel channel) {
+        return new Commands.Events() {
+            @Override
+            public void identified() {
+                limit.trust(channel);
+            }
+
+            @Override
+            public void subscribed() {
+                if (open.subscribed(channel.pipeline().get(RedisConnection.class))) {
+                    limit.trust(channel);
+                }
+            }
+        };
     }
 
     /**

@@ -4,10 +4,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.raftlock.protocol.OneLine;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -16,26 +19,47 @@ import java.util.function.IntSupplier;
 final class RedisMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(RedisMetrics.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_WARNINGS = 10;
 
     final AtomicLong done = new AtomicLong();
     final AtomicLong refused = new AtomicLong();
     final AtomicLong unknown = new AtomicLong();
 
     private final AtomicLong refusedScripts = new AtomicLong();
+    private final AtomicLong refusedByPolicy = new AtomicLong();
     private final IntSupplier connections;
+
+    /** The beginnings of the reasons that were logged in this interval. */
+    private final Set<String> logged = new HashSet<>();
+
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     RedisMetrics(IntSupplier connections) {
         this.connections = connections;
     }
 
-    /** Libraries often swallow the failure of a release, and the lock then stays until its end. */
-    void scriptRefused(RedisCaller caller, UnsupportedScript why) {
-        refusedScripts.incrementAndGet();
+    /**
+     * Libraries often swallow errors, so that a job is skipped or a lock stays until its expiry.
+     * Each kind of reason is logged once a minute.
+     */
+    void refusedByPolicy(String host, Refusal why) {
+        refusedByPolicy.incrementAndGet();
+        if (why instanceof UnsupportedScript) {
+            refusedScripts.incrementAndGet();
+        }
         long nowNanos = System.nanoTime();
         if (nowNanos - warnedNanos >= WARNING_INTERVAL_NANOS) {
             warnedNanos = nowNanos;
-            LOG.warn("Redis port: refused a script of {}: {}", caller.host(), why.getMessage());
+            logged.clear();
+        }
+        String reason = String.valueOf(why.getMessage()).substring(Refusal.POLICY.length());
+        if (logged.size() < MAX_WARNINGS
+                && logged.add(Words.shown(reason).replaceAll("[0-9].*", ""))) {
+            LOG.warn(
+                    "Redis port: refused a {} of {}: {}",
+                    why instanceof UnsupportedScript ? "script" : "command",
+                    host,
+                    OneLine.of(reason));
         }
     }
 
@@ -47,6 +71,9 @@ final class RedisMetrics implements MeterBinder {
         bind(registry, "done", done);
         bind(registry, "refused", refused);
         bind(registry, "unknown", unknown);
+        FunctionCounter.builder("raftlock.redis.policy.refusals", refusedByPolicy, AtomicLong::get)
+                .description("Commands that the Redis port refused, and Redis would have accepted")
+                .register(registry);
         FunctionCounter.builder("raftlock.redis.scripts.refused", refusedScripts, AtomicLong::get)
                 .description("Scripts that the Redis port did not understand")
                 .register(registry);

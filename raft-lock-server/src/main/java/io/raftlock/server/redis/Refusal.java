@@ -2,6 +2,12 @@ package io.raftlock.server.redis;
 
 /** A command is refused, and has had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
+    /**
+     * The code for what Redis would have accepted. Some clients, such as phpredis, return {@code
+     * ERR} as false, which is also their result for a lock that is held.
+     */
+    static final String POLICY = "REFUSED ";
+
     private static final long serialVersionUID = 1;
 
     /**
@@ -11,10 +17,19 @@ class Refusal extends RuntimeException {
         super(error, null, false, false);
     }
 
+    static Refusal byPolicy(String why) {
+        return new Refusal(POLICY + why);
+    }
+
+    /** Handshakes look for these first words. */
     static Refusal notALockCommand(String command) {
         return new Refusal(
                 "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"
                         .formatted(Words.shown(command)));
+    }
+
+    boolean isByPolicy() {
+        return String.valueOf(getMessage()).startsWith(POLICY);
     }
 
     boolean isTemporary() {

@@ -10,6 +10,9 @@ sealed interface Reply {
     Reply OK = new Status("OK");
     Reply NIL = new Nil();
 
+    /** The reply to a transaction whose watched keys have changed. */
+    Reply NO_ARRAY = new NoArray();
+
     /** Appends the reply in version 2 or 3 of the protocol. */
     void write(ByteBuf out, int version);
 
@@ -57,6 +60,30 @@ sealed interface Reply {
         public void write(ByteBuf out, int version) {
             writeLine(out, '*', Integer.toString(elements.size()));
             elements.forEach(element -> element.write(out, version));
+        }
+    }
+
+    record NoArray() implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, version == 2 ? '*' : '_', version == 2 ? "-1" : "");
+        }
+    }
+
+    /** A message of a subscription. */
+    record Push(List<Reply> elements) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            writeLine(out, version == 2 ? '*' : '>', Integer.toString(elements.size()));
+            elements.forEach(element -> element.write(out, version));
+        }
+    }
+
+    /** Several replies to one command. */
+    record Several(List<Reply> replies) implements Reply {
+        @Override
+        public void write(ByteBuf out, int version) {
+            replies.forEach(reply -> reply.write(out, version));
         }
     }
 

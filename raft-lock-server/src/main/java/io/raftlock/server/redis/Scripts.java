@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The parsed scripts of this node by their SHA-1. Those of EVAL have a table of their own, so that
@@ -21,8 +22,12 @@ final class Scripts {
     private final Map<String, Lua.Block> loaded = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<String, Lua.Block> evaluated = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Plans an EVAL or an EVALSHA. */
-    Plan plan(List<String> words, boolean isByHash) {
+    static boolean isCall(String upperCase) {
+        return upperCase.equals("EVAL") || upperCase.equals("EVALSHA");
+    }
+
+    /** Returns what an EVAL or an EVALSHA does in a branch. */
+    Function<Branch, Object> walk(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));
         if (keyCount < 0) {
@@ -33,10 +38,13 @@ final class Scripts {
         }
         String script = words.get(1);
         int firstArgument = 3 + (int) keyCount;
-        return Plan.ofScript(
-                isByHash ? find(script) : add(evaluated, hash(script), script),
-                words.subList(3, firstArgument),
-                words.subList(firstArgument, words.size()));
+        Lua.Block parsed =
+                words.get(0).equalsIgnoreCase("EVALSHA")
+                        ? find(script)
+                        : add(evaluated, hash(script), script);
+        List<String> keys = words.subList(3, firstArgument);
+        List<String> arguments = words.subList(firstArgument, words.size());
+        return branch -> new LuaWalk(branch, keys, arguments).resultOf(parsed);
     }
 
     /** Answers SCRIPT. */

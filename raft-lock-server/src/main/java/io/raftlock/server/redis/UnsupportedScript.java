@@ -9,7 +9,8 @@ final class UnsupportedScript extends Refusal {
      */
     UnsupportedScript(String why) {
         super(
-                "ERR unsupported script: it "
+                POLICY
+                        + "unsupported script: it "
                         + why
                         + "; raft-lock runs only scripts that acquire, compare, extend or delete locks"
                         + " (see docs/redis.md)");

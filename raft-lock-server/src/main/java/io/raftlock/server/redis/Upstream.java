@@ -4,6 +4,8 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyVersion;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -47,7 +49,7 @@ final class Upstream implements LeaderSession.Owner {
 
     /** Makes a request once it has its number. */
     interface Numbering {
-        Request.Numbered request(SessionId session, long number, long answeredUpTo);
+        Request request(SessionId session, long number, long answeredUpTo);
     }
 
     /** What a request needs if the session ends, or no answer comes. */
@@ -123,6 +125,11 @@ final class Upstream implements LeaderSession.Owner {
                         transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
                         (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction))
                 .thenApply(answer -> ((Response.Transacted) answer).result());
+    }
+
+    CompletableFuture<List<KeyVersion>> readVersions(List<LockName> names) {
+        return ask(Kind.READ, (id, number, upTo) -> new Request.ReadVersions(id, names))
+                .thenApply(answer -> ((Response.Versions) answer).versions());
     }
 
     CompletableFuture<Response> ask(Kind kind, Numbering numbering) {
@@ -248,9 +255,19 @@ final class Upstream implements LeaderSession.Owner {
             unanswered.add(call.number);
         }
         call.isOut = true;
+        Request request = call.numbering.request(id, call.number, answeredUpTo());
         CompletableFuture<Void> unused =
-                session.ask(call.numbering.request(id, call.number, answeredUpTo()))
-                        .thenAccept(answer -> answered(call, answer));
+                session.ask(marked(call, request)).thenAccept(answer -> answered(call, answer));
+    }
+
+    /** A retry must go through the log, or it could find its own key and report it as held. */
+    private Request marked(Call call, Request request) {
+        return request instanceof Request.Transact transact
+                        && !call.mayBeDone
+                        && !transact.transaction().taken().isEmpty()
+                        && session.leaderVersion() >= Request.Kind.FIRST_ATTEMPT.version()
+                ? new Request.FirstAttempt(transact)
+                : request;
     }
 
     private long answeredUpTo() {
@@ -285,7 +302,7 @@ final class Upstream implements LeaderSession.Owner {
         } else if (refused.code() == ErrorCode.SESSION_EXPIRED) {
             session.abandon();
         } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
-            giveUp(call, new Refusal("ERR " + refused.message()));
+            giveUp(call, Refusal.byPolicy(refused.message()));
         } else {
             // This is the answer under its number, so no other attempt has had an effect.
             forget(call);
@@ -295,7 +312,8 @@ final class Upstream implements LeaderSession.Owner {
 
     private static Refusal refusalOf(Response.Refused refused) {
         return new Refusal(
-                (refused.code() == ErrorCode.DENIED ? "NOPERM " : "ERR ") + refused.message());
+                (refused.code() == ErrorCode.DENIED ? "NOPERM " : Refusal.POLICY)
+                        + refused.message());
     }
 
     /** Ends a call for a reason that says nothing about its earlier attempts. */

@@ -90,12 +90,16 @@ final class Upstreams {
      */
     void drain(CompletableFuture<Void> drained) {
         isDraining = true;
-        List.copyOf(byCaller.values()).forEach(upstream -> upstream.failWaits(stopping()));
+        failWaits(stopping());
         if (byCaller.values().stream().allMatch(Upstream::isIdle)) {
             drained.complete(null);
         } else if (!drained.isDone()) {
             Future<?> unused = schedule(() -> drain(drained), TICK_MILLIS);
         }
+    }
+
+    void failWaits(Refusal why) {
+        List.copyOf(byCaller.values()).forEach(upstream -> upstream.failWaits(why));
     }
 
     private static Refusal stopping() {

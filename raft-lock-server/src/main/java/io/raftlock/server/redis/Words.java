@@ -3,7 +3,6 @@ package io.raftlock.server.redis;
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.KeyTransaction;
-import io.raftlock.protocol.LockName;
 
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -57,14 +56,6 @@ final class Words {
         return Long.parseLong(word);
     }
 
-    static LockName name(String word) {
-        try {
-            return new LockName(text(word, "a key"));
-        } catch (IllegalArgumentException invalid) {
-            throw new Refusal("ERR keys are lock names, and " + invalid.getMessage());
-        }
-    }
-
     /**
      * Decodes UTF-8.
      *
@@ -80,8 +71,8 @@ final class Words {
 
     static Bytes value(String word) {
         if (word.length() > KeyTransaction.MAX_VALUE_BYTES) {
-            throw new Refusal(
-                    "ERR a value may have at most %d bytes, but this one has %d: raft-lock keeps locks and is not a cache"
+            throw Refusal.byPolicy(
+                    "a value may have at most %d bytes, but this one has %d: raft-lock keeps locks and is not a cache"
                             .formatted(KeyTransaction.MAX_VALUE_BYTES, word.length()));
         }
         return new Bytes(word.getBytes(StandardCharsets.ISO_8859_1));

@@ -60,13 +60,13 @@ function confirm({ question, consequence, verb, hasGrace }, change) {
 }
 
 /** By the token, so that a lock which has passed on meanwhile stays with its new holder. */
-function release({ name, token, sessionId, who }) {
+function release({ name, token, sessionId, who, isNotified }) {
     const texts = {
         question: ['Release ', foreign(name), ' by force?'],
         consequence: [
             'It is held by ',
             foreign(who),
-            ` with token ${token}. The holder is notified first. `,
+            ` with token ${token}. The holder is ${isNotified ? 'notified first' : 'not notified'}. `,
             'If it keeps working anyway, only fencing tokens protect the data.',
         ],
         verb: 'Release',
@@ -109,7 +109,7 @@ export function releaseButton(name, { token, session, client }, isShared) {
     return button(
         'Release…',
         'release',
-        { name, token, sessionId: isShared ? session : undefined, who },
+        { name, token, sessionId: isShared ? session : undefined, who, isNotified: Boolean(session) },
         { class: 'bad', 'aria-label': `Release the hold of ${printable(who)}` },
     );
 }

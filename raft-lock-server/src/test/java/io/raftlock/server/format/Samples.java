@@ -162,6 +162,8 @@ final class Samples {
             case ATTRIBUTED ->
                     new Command.Attributed(
                             "alice", "hung", new Command.ForceRelease(NAME, 0x3003, 5_000, "hung"));
+            case SET_KEY_LIMITS_WITH_GRACE ->
+                    new Command.SetKeyLimits(new KeyLimits(86_400_000, true, 600_000, 0));
             case ANNOUNCE_CLOCK -> new Command.AnnounceClock(4_000, 1_798_000_000_000L);
             case MALFORMED -> new Command.Malformed();
         };

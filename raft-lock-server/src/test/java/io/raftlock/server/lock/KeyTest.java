@@ -63,6 +63,51 @@ class KeyTest {
     }
 
     @Test
+    void format7RemembersTheLongestExpiryAndKeepsTheGracePeriodShort() {
+        run(take(LIMIT, "a"));
+        assertThat(log.machine().keyLimits().longestMillis()).as("in format 6").isZero();
+
+        log.apply(new Command.RaiseFormat(Snapshot.NESTING_FORMAT));
+        KeyLimits day = new KeyLimits(86_400_000, false, LIMIT, 0);
+        log.apply(new Command.SetKeyLimits(day));
+        run(take(3_600_000, "b"));
+        run(change(Action.PROLONG, NO_VALUE, 1_000, "b"));
+        run(delete("b"));
+        log.apply(new Command.SetKeyLimits(day));
+        log.restart();
+
+        assertThat(log.machine().keyLimits()).isEqualTo(day.withLongest(3_601_000));
+        assertThat(FirstState.graceMillis(log.snapshot())).isEqualTo(LIMIT);
+        assertThat(day.inFormat(Snapshot.LIFETIMES_FORMAT)).isEqualTo(new KeyLimits(LIMIT, false));
+    }
+
+    @Test
+    void aTryNeedsTheLogUnlessItsKeyIsHeldByTheRunningClockAndNotCached() {
+        run(take(1_000, "a"));
+        log.apply(log.open().cache("cached"));
+        long deadline = log.hold("a").deadlineMillis();
+        KeyReads reads = log.machine().keyReads();
+
+        assertThat(reads.resultIfIdle(tryFor("a"), deadline - 1).trueTests()).isOne();
+        assertThat(reads.resultIfIdle(tryFor("a"), deadline)).isNull();
+        assertThat(reads.resultIfIdle(tryFor("free"), 0)).isNull();
+        assertThat(reads.resultIfIdle(tryFor("cached"), 0)).isNull();
+    }
+
+    private Request.Transact tryFor(String name) {
+        return port.transact(
+                new KeyTransaction(
+                        List.of(new LockName(name)),
+                        List.of(
+                                new KeyTransaction.Test(
+                                        0, KeyTransaction.Check.EXISTS, NO_VALUE, 0)),
+                        List.of(
+                                new Step(
+                                        new Guard(0, 1), new Change(0, Action.TAKE, OTHER, 1_000))),
+                        false));
+    }
+
+    @Test
     void aKeyOutlivesTheSessionThatMadeItAndPassesToTheFirstWaiter() {
         long token = run(take(1_000, "a")).token();
         log.apply(port.close());

@@ -52,7 +52,13 @@ class AgainstRedisTest {
                     ours.run("HELLO 3");
                     theirs.run("HELLO 3");
                 }
-                compare(Stream.generate(commands::next).limit(PIPELINE).toList(), ours, theirs);
+                compare(
+                        Stream.generate(commands::nextGroup)
+                                .limit(PIPELINE)
+                                .flatMap(List::stream)
+                                .toList(),
+                        ours,
+                        theirs);
             }
         } finally {
             redis.destroyForcibly().waitFor();

@@ -32,7 +32,7 @@ class BacklogTest {
         Backlog.Share share = backlog.new Share();
 
         assertThat(fill(share)).isEqualTo(4_096);
-        assertThat(share.add(SET)).asString().contains("ERR too many commands");
+        assertThat(share.add(SET)).asString().contains("REFUSED too many commands");
         share.remove(SET);
         assertThat(fill(share)).isEqualTo(1);
     }

@@ -30,6 +30,7 @@ final class RandomCommands {
                     "local v = <get,K>~if v == V then <pexpire,K,T> return 'again' elseif not v then <set,K,V,'PX',T> return 'new' end~return v",
                     "local r = <set,K,V,'NX','PX',T>~if type(r) == 'table' and r.ok == 'OK' then return r end~return {err = 'BUSY taken'}",
                     "if <exists,K> == 0 then return <psetex,K,T,V> end~return redis.error_reply('taken')",
+                    "<select,0>~if T == '0' then return <persist,K> end~return <getdel,K>",
                     "if <get,K> == nil then return 'never' end~return tostring(#KEYS) .. [[:]] .. 2 * 3 - 1",
                     "for _, k in ipairs(KEYS) do if <exists,k> > 0 then return 0 end end~for i = 1, #KEYS do <set,KEYS[i],V,'PX',T> end~return #KEYS",
                     "local n = 0~for i, k in pairs(KEYS) do~if <get,k> == V then n = n + <del,k> end~end~return n",
@@ -61,6 +62,7 @@ final class RandomCommands {
                     "DEL K K K",
                     "UNLINK K",
                     "DELEX K",
+                    "GETDEL K",
                     "DELEX K IFEQ V",
                     "GET",
                     "PEXPIRE K soon",
@@ -68,14 +70,54 @@ final class RandomCommands {
                     "ECHO V",
                     "PING");
 
+    /** U is an expiry that no key has had lately. */
+    private static final List<String> BEFORE_MULTI =
+            List.of("GET W", "GET W", "DEL W", "SET W V NX PX T", "PEXPIRE W U", "UNWATCH");
+
+    private static final List<String> IN_MULTI =
+            List.of(
+                    "DEL W",
+                    "GET W",
+                    "GETDEL W",
+                    "PEXPIRE W T",
+                    "PTTL W",
+                    "SETNX W V",
+                    "SET W V NX PX T",
+                    "DELEX W IFEQ V");
+
     private static final List<String> VALUES = List.of("ab", "abc", "b", "a", "\0\u00ff\r\n");
     private static final List<String> BLANKS =
             List.of(" ", "\n", "\r\n\t", " -- why\n", " --[[ a\nlong one ]] ", " --[=[ ]] ]=] ");
 
     private final SplittableRandom random;
+    private long extensions;
 
     RandomCommands(long seed) {
         random = new SplittableRandom(seed);
+    }
+
+    /** Returns one command, or the commands of a transaction. */
+    List<List<String>> nextGroup() {
+        return random.nextInt(8) == 0 ? transaction() : List.of(next());
+    }
+
+    /**
+     * Between WATCH and MULTI, the watched key gets at most one change, and a real one. Redis also
+     * counts a write that leaves a key as it was.
+     */
+    private List<List<String>> transaction() {
+        String key = key();
+        List<List<String>> commands = new ArrayList<>();
+        if (random.nextInt(4) > 0) {
+            commands.add(List.of("WATCH", key));
+            commands.add(words(pick(BEFORE_MULTI), key));
+        }
+        commands.add(List.of("MULTI"));
+        for (int count = random.nextInt(3); count > 0; count--) {
+            commands.add(words(pick(IN_MULTI), random.nextBoolean() ? key : key()));
+        }
+        commands.add(List.of(random.nextInt(8) == 0 ? "DISCARD" : "EXEC"));
+        return commands;
     }
 
     List<String> next() {
@@ -83,11 +125,18 @@ final class RandomCommands {
     }
 
     private List<String> command() {
+        return words(pick(COMMANDS), "");
+    }
+
+    /** W stands for the watched key. */
+    private List<String> words(String template, String watched) {
         List<String> words = new ArrayList<>();
-        for (String word : pick(COMMANDS).split(" ", -1)) {
+        for (String word : template.split(" ", -1)) {
             words.add(
                     switch (word) {
                         case "K" -> key();
+                        case "W" -> watched;
+                        case "U" -> Long.toString(1_000_000 * (3 + extensions++ % 40));
                         case "V" -> pick(VALUES);
                         case "T" -> time() + "000";
                         case "S" -> time();

@@ -88,7 +88,6 @@ class RedisFailoverTest {
     void withoutAMajorityNoReplyIsAGuess() throws IOException {
         int leader = cluster.leader();
         try (RespClient unsure = RespClient.to(cluster, leader);
-                RespClient late = RespClient.to(cluster, leader);
                 RaftLockClient java = cluster.client("java")) {
             RespClient waiter = RespClient.to(cluster, leader);
             assertThat(unsure.run("SET a v NX PX 600000")).isEqualTo("+OK");
@@ -108,6 +107,8 @@ class RedisFailoverTest {
             } catch (EOFException unknown) {
                 assertThatExceptionOfType(IOException.class).isThrownBy(() -> unsure.run("PING"));
             }
+        }
+        try (RespClient late = RespClient.to(cluster, leader)) {
             // One after the other, they would take longer than the limit of a test.
             int count = 1_000;
             for (int i = 0; i < count; i++) {
@@ -116,9 +117,18 @@ class RedisFailoverTest {
             for (int i = 0; i < count; i++) {
                 assertThat(late.read()).asString().startsWith("-TRYAGAIN");
             }
-            assertThat(late.run("PING")).asString().startsWith("-TRYAGAIN");
+            assertThatExceptionOfType(EOFException.class).as("it hangs up").isThrownBy(late::read);
+        }
+        try (RespClient probe = RespClient.to(cluster, leader);
+                RespClient sentinel = RespClient.to(cluster, leader)) {
+            probe.send("PING");
+            assertThatExceptionOfType(EOFException.class)
+                    .isThrownBy(() -> sentinel.run("SENTINEL MASTERS"));
+            assertThat(probe.read()).asString().startsWith("-TRYAGAIN");
+        }
 
-            cluster.heal();
+        cluster.heal();
+        try (RespClient late = RespClient.to(cluster, leader)) {
             assertThat(late.run("EXISTS b")).isEqualTo(0L);
             assertThat(late.run("DEL c")).isEqualTo(1L);
             assertThat(late.run("SET c v NX PX 1000")).as("the wait is cancelled").isEqualTo("+OK");

@@ -139,21 +139,20 @@ class RedisPortTest {
             delimiter = '|',
             textBlock =
                     """
-                    SET k v                       | not a cache
-                    SET k v PX 1000               | not a cache
-                    HSET k f v                    | not a cache
-                    SUBSCRIBE news                | not a cache
-                    CLUSTER SLOTS                 | no cluster mode
-                    SELECT 1                      | only database 0
-                    SET k v NX                    | redis.allow-no-expiry
-                    SETNX k v                     | redis.allow-no-expiry
-                    SET k v NX EX 601             | redis.max-ttl
-                    SET k v NX EXAT 1             | syntax error
-                    RAFTLOCK.ACQUIRE k v 600001 9 | redis.max-ttl
-                    SET ÿ v NX EX 1               | UTF-8
-                    DEL 1 2 3 4 5 6 7 8 k         | at most 8 keys
-                    EVALSHA 0123 0                | NOSCRIPT
-                    HELLO 4                       | NOPROTO
+                    SET k v                         | REFUSED SET without a condition
+                    SET k v PX 1000                 | REFUSED SET without a condition
+                    HSET k f v                      | ERR unknown command 'HSET'
+                    SUBSCRIBE news                  | ERR unknown command 'SUBSCRIBE'
+                    CLUSTER SLOTS                   | no cluster mode
+                    SELECT 1                        | redis.databases
+                    SET k v NX                      | REFUSED a lock without an expiry
+                    SETNX k v                       | redis.allow-no-expiry
+                    SET k v NX EX 86401             | REFUSED an expiry of
+                    SET k v NX EXAT 1               | REFUSED SET takes
+                    RAFTLOCK.ACQUIRE k v 86400001 9 | redis.max-ttl
+                    DEL 1 2 3 4 5 6 7 8 k           | REFUSED a command or script may use at most 8
+                    EVALSHA 0123 0                  | NOSCRIPT
+                    HELLO 4                         | NOPROTO
                     """)
     void whatIsNotServedIsRefusedWithoutEffect(String command, String why) throws IOException {
         assertThat(redis.run(command)).asString().startsWith("-").contains(why);
@@ -194,14 +193,6 @@ class RedisPortTest {
                 }
             }
         }
-    }
-
-    @Test
-    void nothingOfATransactionRuns() throws IOException {
-        for (String command : List.of("MULTI", "SET multi v NX PX 9000", "EXEC")) {
-            assertThat(redis.run(command)).asString().contains("has no MULTI");
-        }
-        assertThat(redis.run("EXISTS multi")).isEqualTo(0L);
     }
 
     @Test

@@ -73,7 +73,7 @@ final class RespClient implements AutoCloseable {
         out.flush();
         String line = line();
         String rest = line.substring(1);
-        if (line.equals("_") || line.equals("$-1")) {
+        if (line.equals("_") || line.equals("$-1") || line.equals("*-1")) {
             return "nil";
         }
         return switch (line.charAt(0)) {

@@ -22,7 +22,11 @@ class ScriptParsingTest {
 
     private static KeyTransaction plan(String script, int keys) {
         List<String> names = IntStream.range(0, keys).mapToObj(key -> "k" + key).toList();
-        return Plan.ofScript(LuaParser.parse(script), names, ARGUMENTS).transaction();
+        Lua.Block parsed = LuaParser.parse(script);
+        return new Plan(
+                        KeyNames.DEFAULT,
+                        branch -> new LuaWalk(branch, names, ARGUMENTS).resultOf(parsed))
+                .transaction();
     }
 
     @Property
@@ -67,7 +71,7 @@ class ScriptParsingTest {
             textBlock =
                     """
                     return redis.call('hset', KEYS[1], 'f', 1)                        | calls HSET
-                    if false then redis.call('publish', 'c', 1) end                   | calls PUBLISH
+                    if ARGV then redis.call('publish', 'c', 1) end                    | calls PUBLISH
                     return redis.call('in' .. 'cr', KEYS[1])                          | calls INCR
                     return redis.call('set', KEYS[1], ARGV[1], 'px', 9)               | without a condition
                     if redis.call('get', KEYS[1]) then redis.call('set', KEYS[1], 1) end | without a condition

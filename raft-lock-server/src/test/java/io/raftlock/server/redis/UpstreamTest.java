@@ -49,6 +49,7 @@ class UpstreamTest {
     private final EventLoopGroup threads = Sockets.loops(1, "upstream-test");
     private final EventLoop loop = threads.next();
     private final AtomicLong nowNanos = new AtomicLong(-STEP_NANOS);
+    private final AtomicLong firstAttempts = new AtomicLong();
     private final AtomicLong lastSession = new AtomicLong();
     private final List<Request.Transact> attempts = new CopyOnWriteArrayList<>();
     private volatile List<Response> responses = List.of();
@@ -117,6 +118,15 @@ class UpstreamTest {
     }
 
     @Test
+    void onlyATryThatCannotHaveTakenEffectMaySkipTheLog() {
+        KeyTransaction take = transaction("SET job me NX PX 9000");
+
+        assertThat(outcomeOf(take, BUSY, UNKNOWN, BUSY, DONE)).isCompletedWithValue(RESULT);
+        assertThat(attempts).hasSize(4);
+        assertThat(firstAttempts).hasValue(2);
+    }
+
+    @Test
     void aReadWithoutAResultIsRefused() {
         assertThatThrownBy(outcomeOf(READ, UNKNOWN)::join)
                 .cause()
@@ -175,6 +185,9 @@ class UpstreamTest {
                     new SessionId(lastSession.incrementAndGet()), open.ttlMillis());
         } else if (request instanceof Request.Attach attach) {
             return new Response.Attached(attach.session());
+        } else if (request instanceof Request.FirstAttempt first) {
+            firstAttempts.incrementAndGet();
+            return respond(first.request());
         } else if (request instanceof Request.CloseSession) {
             return new Response.SessionClosed();
         } else if (!(request instanceof Request.Transact transact)) {
@@ -188,6 +201,6 @@ class UpstreamTest {
     }
 
     private static KeyTransaction transaction(String command) {
-        return Plan.ofCommand(List.of(command.split(" ", -1))).transaction();
+        return Plan.ofCommand(KeyNames.DEFAULT, List.of(command.split(" ", -1))).transaction();
     }
 }

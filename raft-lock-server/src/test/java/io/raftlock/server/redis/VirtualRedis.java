@@ -29,6 +29,7 @@ public final class VirtualRedis {
         QueuedAcquire acquire =
                 new QueuedAcquire(
                         upstreams,
+                        KeyNames.DEFAULT,
                         List.of(
                                 "RAFTLOCK.ACQUIRE",
                                 name.value(),

@@ -245,7 +245,7 @@ final class Model {
                     RESIZE_SEMAPHORE,
                     COUNT_DOWN ->
                     once(at, command.request(), ((Command.Numbered) command).extras());
-            case SET_KEY_LIMITS, ANNOUNCE_CLOCK -> new Outcome.Done();
+            case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE, ANNOUNCE_CLOCK -> new Outcome.Done();
             case ATTRIBUTED -> outcomeOf(at, ((Command.Attributed) command).command());
             case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED ->
                     throw new IllegalArgumentException("the simulation does not make " + command);

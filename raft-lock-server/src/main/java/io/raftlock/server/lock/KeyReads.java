@@ -1,0 +1,67 @@
+package io.raftlock.server.lock;
+
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyVersion;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Answers for the Redis port that need no log entry. The times given here are those of the running
+ * cluster clock, which is ahead of the state's. To be read like the rest of the state.
+ */
+public final class KeyReads {
+    private final Sessions sessions;
+    private final Access access;
+    private final Locks locks;
+    private final KeyCommands keys;
+
+    KeyReads(Sessions sessions, Access access, Locks locks, KeyCommands keys) {
+        this.sessions = sessions;
+        this.access = access;
+        this.locks = locks;
+        this.keys = keys;
+    }
+
+    public boolean mayUse(SessionId id, List<LockName> names) {
+        Session session = sessions.find(id);
+        return session != null && access.mayAcquire(session, names);
+    }
+
+    public KeyVersion version(LockName name, long nowMillis) {
+        Lock lock = locks.find(name);
+        Grant hold = lock == null ? null : lock.oldestGrant();
+        if (hold == null || hold.value() == null) {
+            return new KeyVersion(keys.exists(name), 0, 0);
+        }
+        return hold.isExpired(nowMillis)
+                ? new KeyVersion(lock != null && lock.waiterCount() > 0, 0, 0)
+                : new KeyVersion(true, hold.token(), hold.deadlineMillis());
+    }
+
+    /** Returns the result of the request if applying it now would change nothing, or null. */
+    public @Nullable KeyResult resultIfIdle(Request.Transact request, long nowMillis) {
+        KeyTransaction transaction = request.transaction();
+        for (LockName name : transaction.keys()) {
+            if (!isSettled(name, nowMillis)) {
+                return null;
+            }
+        }
+        return mayUse(request.session(), transaction.keys()) ? keys.dryRun(transaction) : null;
+    }
+
+    /** A request would end an expired hold, recall a cached one, and might pass a waiting set. */
+    private boolean isSettled(LockName name, long nowMillis) {
+        Lock lock = locks.find(name);
+        if (lock == null) {
+            return !keys.exists(name);
+        }
+        Grant hold = lock.oldestGrant();
+        return hold != null && !hold.isCached() && !hold.isExpired(nowMillis);
+    }
+}

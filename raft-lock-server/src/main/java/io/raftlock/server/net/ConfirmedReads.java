@@ -1,0 +1,89 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.log.ReplicatedLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Linearizable reads that share confirmations of leadership. A read joins the next confirmation,
+ * never the one in flight, which may have begun before it arrived. For use by any thread.
+ */
+final class ConfirmedReads {
+    private static final int MAX_WAITING = 65_536;
+
+    /**
+     * @param question returns null if it is answered in another way
+     */
+    record Read(
+            ClientConnection from,
+            long callId,
+            Function<LockStateMachine, @Nullable Response> question) {}
+
+    private final ReplicatedLog log;
+    private final Answers answers;
+
+    // Guarded by this.
+    private List<Read> waiting = new ArrayList<>();
+    private boolean isConfirming;
+
+    ConfirmedReads(ReplicatedLog log, Answers answers) {
+        this.log = log;
+        this.answers = answers;
+    }
+
+    /** Returns false if too many reads wait. */
+    boolean submit(Read read) {
+        synchronized (this) {
+            if (waiting.size() >= MAX_WAITING) {
+                return false;
+            }
+            waiting.add(read);
+            if (isConfirming) {
+                return true;
+            }
+            isConfirming = true;
+        }
+        confirmNext();
+        return true;
+    }
+
+    private void confirmNext() {
+        List<Read> batch;
+        synchronized (this) {
+            batch = waiting;
+            waiting = new ArrayList<>();
+            isConfirming = !batch.isEmpty();
+        }
+        if (!batch.isEmpty()) {
+            log.confirmLeadership(
+                    isConfirmed -> {
+                        try {
+                            answer(batch, isConfirmed);
+                        } finally {
+                            confirmNext();
+                        }
+                    });
+        }
+    }
+
+    private void answer(List<Read> batch, boolean isConfirmed) {
+        Set<ClientConnection> written = new LinkedHashSet<>();
+        for (Read read : batch) {
+            Response response = isConfirmed ? log.read(read.question()) : answers.notLeader();
+            if (response != null) {
+                read.from().add(new ResponseFrame(read.callId(), response));
+                written.add(read.from());
+            }
+        }
+        written.forEach(ClientConnection::flush);
+    }
+}

@@ -1,0 +1,106 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.KeyResult;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.log.ReplicatedLog;
+import io.raftlock.server.session.NodeClock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The requests of the Redis port that may be answered without the log. For use by any thread. */
+final class KeyRequests {
+    private final ReplicatedLog log;
+    private final NodeClock clock;
+    private final CommonFormat format;
+    private final Permissions permissions;
+    private final LockRequests locks;
+    private final ConfirmedReads reads;
+    private final RedlockWatch redlock;
+    private volatile Consumer<LockName> failedTry = name -> {};
+
+    KeyRequests(
+            ReplicatedLog log,
+            CommonFormat format,
+            Permissions permissions,
+            LockRequests locks,
+            Answers answers) {
+        this.log = log;
+        this.format = format;
+        this.permissions = permissions;
+        this.locks = locks;
+        clock = answers.clock();
+        reads = new ConfirmedReads(log, answers);
+        redlock = new RedlockWatch(log);
+    }
+
+    /** Sets who is told of the failed tries that the log does not show. */
+    void reportTo(Consumer<LockName> observer) {
+        failedTry = observer;
+    }
+
+    /** Answers a try for a held key from a read. Any other goes through the log. */
+    void firstAttempt(ClientConnection from, long callId, Request.Transact request) {
+        redlock.observe(request, clock.nanos());
+        // Checked twice, so that a try for a free key does not wait for a confirmation first.
+        if (log.read(state -> result(state, request) == null)
+                || !reads.submit(
+                        new ConfirmedReads.Read(
+                                from, callId, state -> answer(from, callId, request, state)))) {
+            locks.handle(from, callId, request);
+        }
+    }
+
+    private @Nullable Response answer(
+            ClientConnection from, long callId, Request.Transact request, LockStateMachine state) {
+        KeyResult result = result(state, request);
+        if (result != null) {
+            request.transaction().taken().forEach(failedTry);
+            return new Response.Transacted(result);
+        }
+        from.schedule(
+                () -> {
+                    locks.handle(from, callId, request);
+                    log.appendOffered();
+                },
+                0);
+        return null;
+    }
+
+    private @Nullable KeyResult result(LockStateMachine state, Request.Transact request) {
+        return state.keyReads().resultIfIdle(request, clock.clusterMillis());
+    }
+
+    void readVersions(ClientConnection from, long callId, Request.ReadVersions request) {
+        // Refused here already, before the client relies on a transaction that the log cannot take.
+        Response objection = format.objectionTo(Snapshot.NESTING_FORMAT);
+        if (objection != null) {
+            from.send(callId, objection);
+        } else if (!reads.submit(
+                new ConfirmedReads.Read(from, callId, state -> versions(from, request, state)))) {
+            from.send(callId, Answers.refused(ErrorCode.BUSY));
+        }
+    }
+
+    private Response versions(
+            ClientConnection from, Request.ReadVersions request, LockStateMachine state) {
+        List<LockName> names = request.names();
+        if (state.lastCommand(request.session()).isEmpty()) {
+            return Answers.refused(ErrorCode.SESSION_EXPIRED);
+        }
+        if (!state.keyReads().mayUse(request.session(), names)) {
+            String user = state.userOf(request.session());
+            return permissions.denied(from.caller(), RefusalText.mayNot(user, "acquire", names));
+        }
+        long nowMillis = clock.clusterMillis();
+        return new Response.Versions(
+                names.stream().map(name -> state.keyReads().version(name, nowMillis)).toList());
+    }
+}

@@ -1,0 +1,80 @@
+package io.raftlock.server.net;
+
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.OneLine;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.log.ReplicatedLog;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+
+/**
+ * Warns of a Redlock client that takes the nodes for independent servers. It sends one key and
+ * value to each, and never gets a majority. A host has one session per node, so the sign is the
+ * same try in two sessions of one host. For use by any thread.
+ */
+final class RedlockWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
+    private static final int SLOTS = 256;
+    private static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Redlock's values are random and long. Shorter ones are often constants. */
+    private static final int MIN_VALUE_BYTES = 16;
+
+    private record Try(int hash, SessionId session, long atNanos) {}
+
+    private final ReplicatedLog log;
+    private final AtomicReferenceArray<Try> recent = new AtomicReferenceArray<>(SLOTS);
+    private final AtomicReference<Try> reported = new AtomicReference<>();
+
+    RedlockWatch(ReplicatedLog log) {
+        this.log = log;
+    }
+
+    void observe(Request.Transact request, long nowNanos) {
+        for (KeyTransaction.Step step : request.transaction().steps()) {
+            KeyTransaction.Change change = step.change();
+            if (change.action() == KeyTransaction.Action.TAKE
+                    && change.value().length() >= MIN_VALUE_BYTES) {
+                LockName name = request.transaction().keys().get(change.key());
+                int hash = 31 * name.hashCode() + change.value().hashCode();
+                compare(name, new Try(hash, request.session(), nowNanos));
+                return;
+            }
+        }
+    }
+
+    private void compare(LockName name, Try next) {
+        Try earlier = recent.getAndSet(Math.floorMod(next.hash(), SLOTS), next);
+        Try last = reported.get();
+        if (earlier == null
+                || earlier.hash() != next.hash()
+                || earlier.session().equals(next.session())
+                || next.atNanos() - earlier.atNanos() > TOGETHER_NANOS
+                || (last != null && next.atNanos() - last.atNanos() < WARNING_INTERVAL_NANOS)) {
+            return;
+        }
+        String host = hostOf(next);
+        if (host.equals(hostOf(earlier)) && reported.compareAndSet(last, next)) {
+            LOG.warn(
+                    "Redis port: {} sent the key \"{}\" with one value through several nodes. If that is Redlock, it will never get the lock, because the nodes are one store: give it a single client that uses the nodes as Sentinels (see docs/redis.md)",
+                    OneLine.of(host),
+                    OneLine.of(name.value()));
+        }
+    }
+
+    private String hostOf(Try sent) {
+        return log.read(
+                state ->
+                        state.lastCommand(sent.session()).isPresent()
+                                ? state.client(sent.session()).host()
+                                : "");
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.ExactText;
+import io.raftlock.protocol.LockName;
+
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/** Maps the keys of a database to lock names. Keys on disk depend on it, so it must not change. */
+record KeyNames(int database) {
+    static final KeyNames DEFAULT = new KeyNames(0);
+
+    private static final String BINARY = "redis-binary/";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    /**
+     * @throws Refusal if the name would be too long
+     */
+    LockName of(String key) {
+        String prefix = database == 0 ? "" : "redis-db" + database + "/";
+        try {
+            return new LockName(prefix + text(key));
+        } catch (IllegalArgumentException tooLong) {
+            throw Refusal.byPolicy("keys are lock names, and " + tooLong.getMessage());
+        }
+    }
+
+    private static String text(String key) {
+        try {
+            String text = ExactText.decode(key.getBytes(StandardCharsets.ISO_8859_1));
+            return text.isEmpty() || hasControl(text) ? escaped(key) : text;
+        } catch (CharacterCodingException binary) {
+            return escaped(key);
+        }
+    }
+
+    private static boolean hasControl(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (Character.isISOControl(text.charAt(at))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String escaped(String key) {
+        StringBuilder name = new StringBuilder(BINARY);
+        for (int at = 0; at < key.length(); at++) {
+            char next = key.charAt(at);
+            if (next >= ' ' && next <= '~' && next != '%') {
+                name.append(next);
+            } else {
+                name.append('%').append(HEX.toHexDigits((byte) next));
+            }
+        }
+        return name.toString();
+    }
+}

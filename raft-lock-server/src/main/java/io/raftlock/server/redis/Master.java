@@ -1,0 +1,110 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
+import io.raftlock.server.config.HostPort;
+import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.gateway.GatewayPlatform;
+import io.raftlock.server.gateway.Link;
+import io.raftlock.server.log.Leadership;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The Redis address that this node names as a Sentinel: the leader's, which only the leader knows.
+ * If the leader has no Redis port, the node names itself, as any node serves any command.
+ */
+final class Master {
+    static final long POLL_MILLIS = 50;
+
+    /** Outlasts an election. */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private static final RedisCaller SENTINEL = new RedisCaller("sentinel", null);
+
+    private final GatewayNode node;
+    private final GatewayPlatform platform;
+    private final HostPort own;
+
+    /** The leadership that the address, or the question for it, belongs to. */
+    private String leaderId = "";
+
+    private long term;
+    private @Nullable HostPort address;
+    private @Nullable Link asking;
+
+    Master(GatewayNode node, GatewayPlatform platform, HostPort own) {
+        this.node = node;
+        this.platform = platform;
+        this.own = own;
+    }
+
+    /** Returns the address, or null while there is no leader or it has not answered. */
+    @Nullable HostPort current() {
+        Leadership leadership = node.leadership();
+        if (!leadership.leaderId().equals(leaderId) || leadership.term() != term) {
+            leaderId = leadership.leaderId();
+            term = leadership.term();
+            address = null;
+            Link stale = asking;
+            asking = null;
+            if (stale != null) {
+                stale.close();
+            }
+        }
+        if (leadership.leading()) {
+            return own;
+        }
+        if (address == null && asking == null && !leaderId.isEmpty()) {
+            ask(leadership);
+        }
+        return address;
+    }
+
+    private void ask(Leadership leadership) {
+        Link link = platform.toLeader(leadership, SENTINEL);
+        asking = link;
+        if (link != null) {
+            CompletableFuture<Void> unused =
+                    link.welcome()
+                            .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
+                            .thenAccept(response -> answered(link, response));
+        }
+    }
+
+    private void answered(Link link, Response response) {
+        link.close();
+        if (link != asking) {
+            return;
+        }
+        asking = null;
+        if (response instanceof Response.RedisPort port) {
+            address = port.address().isEmpty() ? own : HostPort.parse(port.address());
+        } else if (response instanceof Response.Refused) {
+            // The leader is of an older release.
+            address = own;
+        }
+    }
+
+    /** Completes with the address, or fails with {@link HangUp} if that takes long. */
+    CompletableFuture<HostPort> await() {
+        CompletableFuture<HostPort> known = new CompletableFuture<>();
+        await(known, platform.nanoTime());
+        return known;
+    }
+
+    private void await(CompletableFuture<HostPort> known, long sinceNanos) {
+        HostPort found = current();
+        if (found != null) {
+            known.complete(found);
+        } else if (platform.nanoTime() - sinceNanos > PATIENCE_NANOS) {
+            known.completeExceptionally(new HangUp());
+        } else {
+            Future<?> unused = platform.schedule(() -> await(known, sinceNanos), POLL_MILLIS / 5);
+        }
+    }
+}

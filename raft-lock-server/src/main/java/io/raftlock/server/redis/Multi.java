@@ -1,0 +1,162 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.KeyVersion;
+import io.raftlock.protocol.LockName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The watched keys and the queued commands of one connection. {@code EXEC} turns them into one
+ * plan, as if they were a script that first checks the watched keys.
+ */
+final class Multi {
+    static final int MAX_COMMANDS = 32;
+
+    /** Without one of these, the commands that follow it would do something else. */
+    private static final Set<String> CHANGES_CONTEXT =
+            Set.of("WATCH", "UNWATCH", "MULTI", "EXEC", "DISCARD", "SELECT");
+
+    private static final Reply QUEUED = new Reply.Status("QUEUED");
+
+    private final Scripts scripts;
+    private final Map<LockName, KeyVersion> watched = new LinkedHashMap<>();
+
+    /** Null outside of MULTI. */
+    private @Nullable List<List<String>> queued;
+
+    private int queuedBytes;
+    private boolean hasRefused;
+
+    /** Clients do not all check the reply to WATCH, and must not delete a key unguarded. */
+    private int failedWatches;
+
+    Multi(Scripts scripts) {
+        this.scripts = scripts;
+    }
+
+    static boolean changesContext(String upperCase) {
+        return CHANGES_CONTEXT.contains(upperCase);
+    }
+
+    boolean isOpen() {
+        return queued != null;
+    }
+
+    /** Returns the names to read. Until {@link #watched} is called, the WATCH counts as failed. */
+    List<LockName> watch(List<String> words, KeyNames names) {
+        failedWatches++;
+        Words.requireCount(words, 2, Integer.MAX_VALUE);
+        List<LockName> added =
+                words.stream()
+                        .skip(1)
+                        .map(names::of)
+                        .distinct()
+                        .filter(name -> !watched.containsKey(name))
+                        .toList();
+        if (watched.size() + added.size() > KeyTransaction.MAX_KEYS) {
+            throw Refusal.byPolicy(
+                    "a connection may watch at most %d keys".formatted(KeyTransaction.MAX_KEYS));
+        }
+        return added;
+    }
+
+    void watched(List<LockName> names, List<KeyVersion> versions) {
+        for (int at = 0; at < names.size(); at++) {
+            watched.put(names.get(at), versions.get(at));
+        }
+        failedWatches--;
+    }
+
+    void begin() {
+        queued = new ArrayList<>();
+    }
+
+    /** A command could not be read. */
+    void missed() {
+        hasRefused |= isOpen();
+    }
+
+    /** Answers a command between MULTI and EXEC. */
+    Reply queue(String command, List<String> words) {
+        if (queued == null) {
+            throw new IllegalStateException("invariant broken: commands are queued after MULTI");
+        }
+        if (command.equals("MULTI")) {
+            throw new Refusal("ERR MULTI calls can not be nested");
+        }
+        if (command.equals("WATCH")) {
+            throw new Refusal("ERR WATCH inside MULTI is not allowed");
+        }
+        queuedBytes += words.stream().mapToInt(String::length).sum();
+        if (queued.size() == MAX_COMMANDS || queuedBytes > RespDecoder.MAX_COMMAND_BYTES) {
+            hasRefused = true;
+            queuedBytes = RespDecoder.MAX_COMMAND_BYTES;
+            throw Refusal.byPolicy(
+                    "a transaction may have at most %d commands and %d bytes"
+                            .formatted(MAX_COMMANDS, RespDecoder.MAX_COMMAND_BYTES));
+        }
+        if (!KeyCalls.isInScripts(command) && !Scripts.isCall(command)) {
+            hasRefused = true;
+            throw Refusal.byPolicy(
+                    "a transaction may have only commands on locks, but has %s: raft-lock is not a cache"
+                            .formatted(Words.shown(command)));
+        }
+        queued.add(words);
+        return QUEUED;
+    }
+
+    /** Ends the transaction, and returns what it does. */
+    Plan exec(KeyNames names) {
+        List<List<String>> commands = queued;
+        if (commands == null) {
+            throw new Refusal("ERR EXEC without MULTI");
+        }
+        try {
+            if (hasRefused || failedWatches > 0) {
+                throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
+            }
+            List<Function<Branch, Object>> walks = commands.stream().map(this::walk).toList();
+            return new Plan(
+                    names, branch -> isUnchanged(branch) ? results(branch, walks) : Reply.NO_ARRAY);
+        } finally {
+            reset();
+        }
+    }
+
+    private Function<Branch, Object> walk(List<String> words) {
+        return Scripts.isCall(Words.upper(words.get(0)))
+                ? scripts.walk(words)
+                : branch -> new KeyCalls(branch, words).run();
+    }
+
+    private boolean isUnchanged(Branch branch) {
+        return watched.entrySet().stream()
+                .allMatch(each -> branch.hadVersion(branch.key(each.getKey()), each.getValue()));
+    }
+
+    private static Object results(Branch branch, List<Function<Branch, Object>> walks) {
+        List<Object> results = new ArrayList<>();
+        for (Function<Branch, Object> walk : walks) {
+            Object result = walk.apply(branch);
+            results.add(result == LuaValues.NIL ? false : result);
+        }
+        return new LuaValues.Table(results);
+    }
+
+    /** Forgets the watched keys and the queued commands. */
+    void reset() {
+        watched.clear();
+        queued = null;
+        queuedBytes = 0;
+        hasRefused = false;
+        failedWatches = 0;
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.server.gateway.GatewayNode;
+import io.raftlock.server.gateway.GatewayPlatform;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells subscribers of a new master, and closes all connections of a node that has no leader.
+ * Clients and load balancers look for another node only after a disconnect.
+ */
+final class OpenConnections {
+    /**
+     * Longer than an election. A new connection gets as long, so that it is told why its commands
+     * fail.
+     */
+    private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final GatewayNode node;
+    private final GatewayPlatform platform;
+    private final Upstreams upstreams;
+    private final int maxProtected;
+
+    /** With the times at which they were opened, oldest first. */
+    private final Map<RedisConnection, Long> opened = new LinkedHashMap<>();
+
+    private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
+    private long leaderSeenNanos;
+    private boolean isTicking;
+
+    /**
+     * @param maxProtected subscribers that are not evicted, although anybody can subscribe
+     */
+    OpenConnections(
+            GatewayNode node, GatewayPlatform platform, Upstreams upstreams, int maxProtected) {
+        this.node = node;
+        this.platform = platform;
+        this.upstreams = upstreams;
+        this.maxProtected = maxProtected;
+    }
+
+    void add(RedisConnection connection) {
+        opened.put(connection, platform.nanoTime());
+        if (!isTicking) {
+            leaderSeenNanos = platform.nanoTime();
+            scheduleTick();
+        }
+    }
+
+    /** Returns whether the subscriber is to be protected from eviction. */
+    boolean subscribed(RedisConnection connection) {
+        return opened.containsKey(connection)
+                && subscribers.add(connection)
+                && subscribers.size() <= maxProtected;
+    }
+
+    void remove(RedisConnection connection) {
+        opened.remove(connection);
+        subscribers.remove(connection);
+    }
+
+    private void scheduleTick() {
+        isTicking = !opened.isEmpty() && !platform.isStopping();
+        if (isTicking) {
+            Future<?> unused = platform.schedule(this::tick, Master.POLL_MILLIS);
+        }
+    }
+
+    private void tick() {
+        try {
+            long nowNanos = platform.nanoTime();
+            if (!node.leadership().leaderId().isEmpty()) {
+                leaderSeenNanos = nowNanos;
+                List.copyOf(subscribers).forEach(RedisConnection::publishNews);
+            } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS) {
+                endOlderThan(nowNanos - LEADERLESS_NANOS);
+            }
+        } finally {
+            scheduleTick();
+        }
+    }
+
+    private void endOlderThan(long nanos) {
+        upstreams.failWaits(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
+        List<RedisConnection> old =
+                opened.entrySet().stream()
+                        .takeWhile(each -> each.getValue() - nanos < 0)
+                        .map(Map.Entry::getKey)
+                        .toList();
+        for (RedisConnection connection : old) {
+            remove(connection);
+            connection.endAfterReplies();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.raftlock.server.redis;
+
+import io.raftlock.server.config.HostPort;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The commands with which one connection finds and follows the master. They need no authentication,
+ * since clients have separate credentials for Sentinels.
+ */
+final class Sentinel {
+    private static final String SWITCH_MASTER = "+switch-master";
+    private static final int MAX_CHANNELS = 16;
+    private static final int MAX_CHANNEL_BYTES = 64;
+
+    /**
+     * What all connections share.
+     *
+     * @param name of the master, as a word
+     */
+    record Service(String name, int otherNodes, Master master) {}
+
+    private final Service service;
+    private final Set<String> channels = new LinkedHashSet<>();
+
+    /** The master as this connection last heard of it. */
+    private @Nullable HostPort told;
+
+    Sentinel(Service service) {
+        this.service = service;
+    }
+
+    boolean isSubscribed() {
+        return !channels.isEmpty();
+    }
+
+    Task command(List<String> words) {
+        Words.requireCount(words, 2, 3);
+        String subcommand = Words.upper(words.get(1));
+        return switch (subcommand) {
+            case "MASTERS" -> withMaster(master -> new Reply.Array(List.of(describe(master))));
+            case "MASTER" -> {
+                requireName(words);
+                yield withMaster(this::describe);
+            }
+            case "GET-MASTER-ADDR-BY-NAME" -> {
+                requireName(words);
+                yield withMaster(master -> new Reply.Array(bulks(master.host(), port(master))));
+            }
+            case "SENTINELS", "REPLICAS", "SLAVES" -> {
+                requireName(words);
+                yield Task.done(new Reply.Array(List.of()));
+            }
+            default ->
+                    throw new Refusal(
+                            "ERR unknown subcommand '%s': SENTINEL only names the master here"
+                                    .formatted(Words.shown(subcommand)));
+        };
+    }
+
+    private void requireName(List<String> words) {
+        Words.requireCount(words, 3, 3);
+        if (!words.get(2).equals(service.name())) {
+            throw Refusal.byPolicy(
+                    "there is no master named '%s': use the name of the cluster, '%s'"
+                            .formatted(Words.shown(words.get(2)), Words.shown(service.name())));
+        }
+    }
+
+    private Task withMaster(Function<HostPort, Reply> reply) {
+        return Task.alone(
+                () ->
+                        service.master()
+                                .await()
+                                .thenApply(
+                                        master -> {
+                                            told = isSubscribed() ? told : master;
+                                            return reply.apply(master);
+                                        }));
+    }
+
+    private Reply describe(HostPort master) {
+        List<Reply> fields = new ArrayList<>();
+        fields.addAll(bulks("name", service.name(), "ip", master.host(), "port", port(master)));
+        fields.addAll(bulks("flags", "master", "num-slaves", "0"));
+        fields.addAll(bulks("num-other-sentinels", Integer.toString(service.otherNodes())));
+        return new Reply.Pairs(fields);
+    }
+
+    /** Only the channels of Sentinel events exist, whose names begin with a sign. */
+    Task subscribe(List<String> words, Runnable subscribed) {
+        Words.requireCount(words, 2, Integer.MAX_VALUE);
+        List<String> wanted = words.subList(1, words.size());
+        if (!wanted.stream().allMatch(Sentinel::isEvent)
+                || Stream.concat(channels.stream(), wanted.stream()).distinct().count()
+                        > MAX_CHANNELS) {
+            throw Refusal.notALockCommand(words.get(0));
+        }
+        return Task.alone(
+                () -> {
+                    List<Reply> confirmations = new ArrayList<>();
+                    for (String channel : wanted) {
+                        channels.add(channel);
+                        confirmations.add(confirmation("subscribe", new Reply.Bulk(channel)));
+                    }
+                    subscribed.run();
+                    return CompletableFuture.completedFuture(new Reply.Several(confirmations));
+                });
+    }
+
+    private static boolean isEvent(String channel) {
+        return (channel.startsWith("+") || channel.startsWith("-"))
+                && channel.length() <= MAX_CHANNEL_BYTES;
+    }
+
+    Task unsubscribe(List<String> words) {
+        List<String> unwanted =
+                words.size() == 1 ? List.copyOf(channels) : words.subList(1, words.size());
+        List<Reply> confirmations = new ArrayList<>();
+        for (String channel : unwanted) {
+            channels.remove(channel);
+            confirmations.add(confirmation("unsubscribe", new Reply.Bulk(channel)));
+        }
+        return Task.done(
+                unwanted.isEmpty()
+                        ? confirmation("unsubscribe", Reply.NIL)
+                        : new Reply.Several(confirmations));
+    }
+
+    private Reply confirmation(String kind, Reply channel) {
+        return new Reply.Push(
+                List.of(new Reply.Bulk(kind), channel, new Reply.Int(channels.size())));
+    }
+
+    /**
+     * Returns the message to publish if the master has changed, or null. A change between a query
+     * and the subscription that follows it counts too.
+     */
+    @Nullable Reply news() {
+        HostPort master = channels.contains(SWITCH_MASTER) ? service.master().current() : null;
+        HostPort old = told;
+        if (master == null || master.equals(old)) {
+            return null;
+        }
+        told = master;
+        if (old == null) {
+            return null;
+        }
+        String change =
+                String.join(
+                        " ", service.name(), old.host(), port(old), master.host(), port(master));
+        return new Reply.Push(bulks("message", SWITCH_MASTER, change));
+    }
+
+    private static String port(HostPort address) {
+        return Integer.toString(address.port());
+    }
+
+    private static List<Reply> bulks(String... words) {
+        return Stream.of(words).<Reply>map(Reply.Bulk::new).toList();
+    }
+}
