@@ -41,7 +41,8 @@ class LockLibrariesTest {
                         .nodes(3)
                         .withRedisPort()
                         .settings("redis: {databases: 16}")
-                        .start();
+                        .start()
+                        .inNewestFormat();
         java = cluster.client("java");
     }
 
