@@ -25,9 +25,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,6 +142,29 @@ class BackupCommandsTest {
             assertThat(client.takeUp(detached).orElseThrow().token())
                     .isGreaterThan(detached.token());
         }
+    }
+
+    @Test
+    void afterALongRedisKeyTheOperatorMustChooseTheGracePeriod() throws Exception {
+        Path config = config("first", "n1");
+        Files.writeString(
+                config, "redis-address: 127.0.0.1:" + ports.get(2), StandardOpenOption.APPEND);
+        String backup = folder.resolve("locks.backup").toString();
+        try (RaftLockServer unused = start(config);
+                Socket redis = new Socket(InetAddress.getLoopbackAddress(), ports.get(2))) {
+            redis.setSoTimeout((int) Patience.LONG.toMillis());
+            redis.getOutputStream()
+                    .write("SET job me NX EX 3600\r\nDEL job\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(redis.getInputStream().readNBytes(9))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("+OK\r\n:1\r\n");
+            assertThat(run("backup", backup, "--config", config.toString())).isZero();
+        }
+        String second = config("second", "n1").toString();
+
+        assertThat(run("restore", backup, "--config", second)).isEqualTo(2);
+        assertThat(program.err()).contains("give --grace 1h", "at least --grace 10m");
+        assertThat(run("restore", backup, "--grace", "10m", "--config", second)).isZero();
     }
 
     @Test

@@ -59,7 +59,8 @@ class ConfigVariablesTest {
                 api-address: a:4
                 api-hosts: [a.example, b]
                 redis-address: a:5
-                redis: {max-ttl: 2m, allow-no-expiry: true}
+                redis: {max-ttl: 2m, allow-no-expiry: true, databases: 3, advertised-address: "b:5"}
+                history: {retention: 2d, size-mib: 17}
                 admin-secret: long-enough
                 limits: {connections: 5, outstanding-commands: 6, low-disk-mib: 7, state-mib: 4}
                 snapshot: {interval: 8s, margin: 9}
@@ -77,6 +78,7 @@ class ConfigVariablesTest {
                 API_ADDRESS=a:4 ADMIN_SECRET=long-enough SESSION_MIN_TTL=2s SESSION_MAX_TTL=3m
                 LIMITS_CONNECTIONS=5 LIMITS_OUTSTANDING_COMMANDS=6 LIMITS_LOW_DISK_MIB=7
                 REDIS_ADDRESS=a:5 REDIS_MAX_TTL=2m REDIS_ALLOW_NO_EXPIRY=true
+                REDIS_DATABASES=3 REDIS_ADVERTISED_ADDRESS=b:5 HISTORY_RETENTION=48h HISTORY_SIZE_MIB=17
                 LIMITS_STATE_MIB=4 BOOTSTRAP=false TLS_REQUIRE_EXTENDED_KEY_USAGE=false
                 SNAPSHOT_INTERVAL=8s SNAPSHOT_MARGIN=9 TLS_CERTIFICATE=/c TLS_KEY=/k
                 TLS_AUTHORITY=/a TLS_MODE=optional INSECURE=true HOLD_FORMAT=6 LOG_LEVEL=DEBUG API_HOSTS=A.example,b
@@ -88,6 +90,14 @@ class ConfigVariablesTest {
         assertThat(withoutFile().logLevel()).contains(LogLevel.DEBUG);
         assertThat(withoutFile().keysFromVariables()).isEqualTo(ConfigVariables.KEYS);
         assertThat(withoutFile().misspelt(environment.keySet())).isEmpty();
+    }
+
+    @Test
+    void aRedisPortOnAllInterfacesIsAdvertisedWithTheHostOfTheClientAddress() throws IOException {
+        NodeConfig config = with(FILE + "redis-address: 0.0.0.0:5\n").node();
+
+        assertThat(config.advertisedRedisAddress())
+                .contains(new HostPort(config.server().self().client().host(), 5));
     }
 
     @Test
@@ -151,6 +161,8 @@ class ConfigVariablesTest {
                     MEMBERS=n1=a/a:2  | RAFT_LOCK_MEMBERS: members[0].raft: found "a"
                     API_ADDRESS=a:2   | RAFT_LOCK_API_ADDRESS: api-address: found a:2, which this node already uses
                     REDIS_MAX_TTL=25h | RAFT_LOCK_REDIS_MAX_TTL: redis.max-ttl: found 25h, expected
+                    REDIS_DATABASES=0 | RAFT_LOCK_REDIS_DATABASES: redis.databases: found 0, expected
+                    HISTORY_SIZE_MIB=1 | RAFT_LOCK_HISTORY_SIZE_MIB: history.size-mib: found 1, expected
                     API_HOSTS=a,b:80  | RAFT_LOCK_API_HOSTS: api-hosts[1]: found host "b:80"
                     LOG_LEVEL=loud    | RAFT_LOCK_LOG_LEVEL: log-level: found "loud", expected error, warn
                     """)
