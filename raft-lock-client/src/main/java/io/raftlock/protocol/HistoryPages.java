@@ -42,6 +42,14 @@ public final class HistoryPages {
         }
         List<HoldRecord> holds = new ArrayList<>(page.holds());
         holds.removeIf(hold -> hold.outcome() != HoldRecord.Outcome.HELD);
+        for (HoldRecord hold : other.holds()) {
+            // The next hold after one that only the other node has.
+            if (hold.outcome() == HoldRecord.Outcome.HELD
+                    && other.position() >= page.position()
+                    && isNew(hold, page)) {
+                holds.add(hold);
+            }
+        }
         // Either page may hold more, as the next hold after a token does not count.
         int room = Math.max(most, page.holds().size());
         ended.values().stream().limit(room).forEach(holds::add);
@@ -75,6 +83,16 @@ public final class HistoryPages {
                 gaps,
                 first.cursor(),
                 first.otherNodes());
+    }
+
+    /** Whether the page has no word of this hold, or of a current or later one of its lock. */
+    private static boolean isNew(HoldRecord held, Response.History page) {
+        return page.holds().stream()
+                .filter(hold -> hold.name().equals(held.name()))
+                .allMatch(
+                        hold ->
+                                hold.outcome() != HoldRecord.Outcome.HELD
+                                        && hold.token() < held.token());
     }
 
     private static HoldRecord better(HoldRecord own, HoldRecord other) {

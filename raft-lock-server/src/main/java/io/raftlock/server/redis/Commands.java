@@ -5,6 +5,7 @@ import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.server.config.HostPort;
 
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +88,8 @@ final class Commands {
     }
 
     /** Returns a message for the connection's subscriptions, or null. */
-    @Nullable Reply news() {
-        return sentinel.news();
+    @Nullable Reply news(HostPort master) {
+        return sentinel.news(master);
     }
 
     /** The next command could not be read. */

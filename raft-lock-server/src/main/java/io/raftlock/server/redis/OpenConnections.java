@@ -1,5 +1,6 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
 
@@ -25,6 +26,7 @@ final class OpenConnections {
     private final GatewayNode node;
     private final GatewayPlatform platform;
     private final Upstreams upstreams;
+    private final Master master;
     private final int maxProtected;
 
     /** With the times at which they were opened, oldest first. */
@@ -38,7 +40,12 @@ final class OpenConnections {
      * @param maxProtected subscribers that are not evicted, although anybody can subscribe
      */
     OpenConnections(
-            GatewayNode node, GatewayPlatform platform, Upstreams upstreams, int maxProtected) {
+            GatewayNode node,
+            GatewayPlatform platform,
+            Upstreams upstreams,
+            Master master,
+            int maxProtected) {
+        this.master = master;
         this.node = node;
         this.platform = platform;
         this.upstreams = upstreams;
@@ -77,12 +84,19 @@ final class OpenConnections {
             long nowNanos = platform.nanoTime();
             if (!node.leadership().leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
-                List.copyOf(subscribers).forEach(RedisConnection::publishNews);
+                publish();
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS) {
                 endOlderThan(nowNanos - LEADERLESS_NANOS);
             }
         } finally {
             scheduleTick();
+        }
+    }
+
+    private void publish() {
+        HostPort address = subscribers.isEmpty() ? null : master.current();
+        if (address != null) {
+            List.copyOf(subscribers).forEach(subscriber -> subscriber.publishNews(address));
         }
     }
 

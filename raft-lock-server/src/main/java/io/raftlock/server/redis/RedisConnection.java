@@ -8,6 +8,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlock.protocol.LockName;
+import io.raftlock.server.config.HostPort;
 import io.raftlock.server.wire.ConnectionLog;
 import io.raftlock.server.wire.LingeringClose;
 import io.raftlock.server.wire.Sockets;
@@ -44,10 +45,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** Refused commands in a row, beyond which no more are read until they are answered. */
     private static final int MAX_REFUSED = 4_096;
 
-    private static final Refusal TOO_LARGE =
-            Refusal.byPolicy(
-                    "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
-                            .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS));
+    private static final String TOO_LARGE =
+            "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
+                    .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
 
     /** A command, or a row of commands that have no room in the backlog. */
     private static final class Slot {
@@ -154,8 +154,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     }
 
     /** Sends what is new for the connection's subscriptions. */
-    void publishNews() {
-        Reply news = isEnding || !unanswered.isEmpty() ? null : commands.news();
+    void publishNews(HostPort master) {
+        Reply news = isEnding || !unanswered.isEmpty() ? null : commands.news(master);
         if (news != null) {
             ByteBuf out = channel.alloc().ioBuffer();
             news.write(out, commands.version());
@@ -258,7 +258,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private Task understand(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
             commands.missed();
-            return new Task(List.of(), false, () -> CompletableFuture.failedFuture(TOO_LARGE));
+            return new Task(
+                    List.of(),
+                    false,
+                    () -> CompletableFuture.failedFuture(Refusal.byPolicy(TOO_LARGE)));
         }
         try {
             return commands.understand(slot.command.words());

@@ -86,7 +86,11 @@ public final class RedisListener implements AutoCloseable {
                         whole.redisOptions().databases());
         open =
                 new OpenConnections(
-                        node, connector, upstreams, Math.min(MAX_CONNECTIONS, connections) / 2);
+                        node,
+                        connector,
+                        upstreams,
+                        shared.service().master(),
+                        Math.min(MAX_CONNECTIONS, connections) / 2);
     }
 
     public MeterBinder metrics() {

@@ -144,10 +144,9 @@ final class Sentinel {
      * Returns the message to publish if the master has changed, or null. A change between a query
      * and the subscription that follows it counts too.
      */
-    @Nullable Reply news() {
-        HostPort master = channels.contains(SWITCH_MASTER) ? service.master().current() : null;
+    @Nullable Reply news(HostPort master) {
         HostPort old = told;
-        if (master == null || master.equals(old)) {
+        if (!channels.contains(SWITCH_MASTER) || master.equals(old)) {
             return null;
         }
         told = master;

@@ -74,6 +74,26 @@ class HistoryPagesTest {
     }
 
     @Test
+    void aCurrentHoldIsTakenOnlyFromANodeThatIsUpToDate() {
+        HoldRecord held = hold(8, "a", 1, 0, HoldRecord.Outcome.HELD);
+        Response.History leader = page(9, List.of(gap(2, 7)), 0);
+        for (long applied : List.of(8L, 9L)) {
+            Response.History follower =
+                    new Response.History(
+                            "n2",
+                            1,
+                            position(applied),
+                            List.of(held),
+                            List.of(),
+                            HoldRecord.Id.START,
+                            List.of());
+
+            assertThat(HistoryPages.complete(leader, follower, 10).holds())
+                    .hasSize(applied == 9 ? 1 : 0);
+        }
+    }
+
+    @Test
     void aGapThatALaterPageCouldNotFillIsReported() {
         Response.History first = page(9, List.of(gap(2, 3)), 8, 8);
         Response.History later = page(9, List.of(gap(2, 7)), 0, 1);
