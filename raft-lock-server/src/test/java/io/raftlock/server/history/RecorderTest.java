@@ -7,6 +7,8 @@ import static io.raftlock.server.history.Holds.position;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import static java.util.stream.Collectors.joining;
+
 import io.raftlock.protocol.HistoryGap;
 import io.raftlock.protocol.HistoryGap.Kind;
 import io.raftlock.protocol.HistoryQuery;
@@ -24,13 +26,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What is stored, what is found again, and what is admitted to be missing. */
 class RecorderTest {
@@ -265,6 +270,28 @@ class RecorderTest {
                 .extracting(HistoryGap::kind)
                 .contains(Kind.DELETED_BUSY, Kind.DELETED_OFTEN_LOST, Kind.COUNTED)
                 .doesNotContain(Kind.DELETED_LOST, Kind.DELETED_LONG, Kind.NOT_RECORDED);
+    }
+
+    @Test
+    void aFloodOfLargeHoldsStaysWithinTheSizeOnDisk() throws IOException {
+        long sizeBytes = 16 << 20;
+        Path directory = folder.resolve("flood");
+        Random random = new Random(1);
+        long peakBytes = 0;
+        try (Recorder recorder = Recorder.open(directory, sizeBytes)) {
+            for (int at = 1; at <= 15_000; at++) {
+                String name =
+                        random.ints(500, '!', '~').mapToObj(Character::toString).collect(joining());
+                Outcome outcome = at % 2 == 0 ? Outcome.RELEASED : Outcome.SESSION_EXPIRED;
+                recorder.record(entry(at, 1, at + 5_000, hold(at, name, at, at + 5_000, outcome)));
+                if (at % 100 == 0) {
+                    File[] files = directory.toFile().listFiles();
+                    peakBytes = Math.max(peakBytes, Stream.of(files).mapToLong(File::length).sum());
+                }
+            }
+        }
+
+        assertThat(peakBytes).isBetween(sizeBytes / 8, sizeBytes);
     }
 
     @Test

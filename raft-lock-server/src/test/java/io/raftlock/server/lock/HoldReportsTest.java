@@ -34,6 +34,10 @@ class HoldReportsTest {
     void observe() {
         log.advanceMillis(1_000);
         log.apply(new Command.SetKeyLimits(new KeyLimits(60_000, true)));
+        listen();
+    }
+
+    private void listen() {
         log.machine()
                 .reports()
                 .sendTo(
@@ -185,6 +189,19 @@ class HoldReportsTest {
         assertThat(ended)
                 .extracting(HoldRecord::kind, HoldRecord::outcome, HoldRecord::reason)
                 .containsExactly(tuple(Kind.KEY, HoldRecord.Outcome.FORCED, "stuck"));
+    }
+
+    @Test
+    void aNodeThatLoadsASnapshotDuringTheGracePeriodStillReportsTheLosses() {
+        log.apply(key(Action.TAKE, "v"));
+        log.apply(job.acquire("b"));
+        log.apply(new Command.ForceRelease(A, 0, 100, "stuck"));
+        log.apply(new Command.ForceRelease(new LockName("b"), 0, 100, "stuck"));
+        log.restart();
+        listen();
+        log.pass(1_000);
+
+        assertThat(outcomes()).containsExactlyInAnyOrder("key forced", "mutex forced");
     }
 
     @Test
