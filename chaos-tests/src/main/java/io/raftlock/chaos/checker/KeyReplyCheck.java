@@ -25,9 +25,12 @@ import java.util.function.Predicate;
 final class KeyReplyCheck extends Check {
 
     /** A name as Redis clients see it. The value is as in the result of a GET_KEY. */
-    private record State(long value, long token) {
-        static final State FREE = new State(0, 0);
-        static final State OF_ANOTHER_CLIENT = new State(Returned.OTHER_HOLDER, 0);
+    private record State(long value, long token, boolean isOfJava) {
+        static final State FREE = new State(0, 0, false);
+        static final State OF_JAVA = new State(Returned.OTHER_HOLDER, 0, true);
+
+        /** Granted to a node for a client that waits, or revoked. */
+        static final State NO_KEY = new State(Returned.OTHER_HOLDER, 0, false);
     }
 
     KeyReplyCheck() {
@@ -49,7 +52,7 @@ final class KeyReplyCheck extends Check {
             }
             findings.examined();
             NavigableMap<Long, State> ofLock =
-                    states.computeIfAbsent(call.lock(), lock -> states(lock, evidence.ledger()));
+                    states.computeIfAbsent(call.lock(), lock -> states(lock, evidence));
             long from = times.lastKnownAt(call.invokedNanos());
             long to = times.firstAskedAfter(call.returnedNanos());
             if (between(ofLock, from, to).stream().noneMatch(fits)) {
@@ -61,6 +64,31 @@ final class KeyReplyCheck extends Check {
                         call.call());
             }
         }
+    }
+
+    /**
+     * Counts the nils for an acquire that only a hold of a Java client explains. Most of them are
+     * answered from a read, so the log does not have them.
+     */
+    static long blockedByJava(Evidence evidence) {
+        PositionTimes times = new PositionTimes(LogPositions.of(evidence));
+        Map<String, NavigableMap<Long, State>> states = new HashMap<>();
+        long blocked = 0;
+        for (Operation call : evidence.history().operations()) {
+            if (call.setsKey() && call.isDeclined()) {
+                Collection<State> possible =
+                        between(
+                                states.computeIfAbsent(call.lock(), lock -> states(lock, evidence)),
+                                times.lastKnownAt(call.invokedNanos()),
+                                times.firstAskedAfter(call.returnedNanos()));
+                if (possible.contains(State.OF_JAVA)
+                        && possible.stream()
+                                .allMatch(state -> state.isOfJava || state.value == 0)) {
+                    blocked++;
+                }
+            }
+        }
+        return blocked;
     }
 
     /** Returns what the reply says about the key, or null if it is not for this check. */
@@ -79,17 +107,19 @@ final class KeyReplyCheck extends Check {
     }
 
     /** Returns the states of a name, by the positions from which they apply. */
-    private static NavigableMap<Long, State> states(String lock, Ledger ledger) {
+    private static NavigableMap<Long, State> states(String lock, Evidence evidence) {
+        Ledger ledger = evidence.ledger();
         NavigableMap<Long, State> states = new TreeMap<>(Map.of(0L, State.FREE));
         for (LoggedHold hold : ledger.holds().getOrDefault(lock, List.of())) {
-            states.put(hold.granted(), State.OF_ANOTHER_CLIENT);
+            // A node that waits for a Redis client does not know the id of the call.
+            states.put(hold.granted(), hold.call() == 0 ? State.NO_KEY : State.OF_JAVA);
             states.put(hold.ended(), State.FREE);
         }
         for (KeyChange change : ledger.keyChanges()) {
             if (change.kind() == KeyChange.Kind.SET && change.lock().equals(lock)) {
-                states.put(change.position(), new State(change.value(), change.token()));
+                states.put(change.position(), new State(change.value(), change.token(), false));
             } else if (change.kind() == KeyChange.Kind.REVOKED && change.lock().equals(lock)) {
-                states.put(change.position(), State.OF_ANOTHER_CLIENT);
+                states.put(change.position(), State.NO_KEY);
             }
         }
         return states;

@@ -9,7 +9,6 @@ import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
-import io.raftlock.chaos.ledger.KeyContention;
 import io.raftlock.chaos.ledger.LoggedForce;
 
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ public record Validity(List<String> reasons) {
 
     private static void checkKeys(Evidence evidence, List<String> reasons) {
         boolean hasRedis = hasWorkload(REDIS_WORKLOAD, evidence);
-        KeyContention contention = evidence.ledger().keyContention();
+        KeyContention contention = KeyContention.of(evidence);
         if (hasRedis && evidence.ledger().keyChanges().isEmpty()) {
             reasons.add("no Redis key was set");
         } else if (hasRedis && (contention.redisBlocked() == 0 || contention.javaBlocked() == 0)) {

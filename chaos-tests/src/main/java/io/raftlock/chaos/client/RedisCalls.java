@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -70,11 +71,51 @@ final class RedisCalls {
     Answer call(Action action, String key, long value, LongFunction<List<String>> command) {
         boolean unused = connect();
         long call = actor.calls().invoked(actor.number(), action, key, value);
+        return send(call, command.apply(call), reply -> answer(call, action, reply));
+    }
+
+    /**
+     * Sends a command that changes only the state of the connection, and does not report it.
+     * Returns whether it was accepted. If not, that state is dropped with the connection.
+     */
+    boolean prepare(String... words) {
+        boolean isAccepted;
+        try {
+            isAccepted =
+                    connection != null && connection.call(List.of(words)) instanceof Reply.Text;
+        } catch (IOException closed) {
+            isAccepted = false;
+        }
+        if (!isAccepted) {
+            disconnect();
+        }
+        return isAccepted;
+    }
+
+    /** Sends EXEC for a prepared transaction of one command, and reports it as that command. */
+    Answer exec(Action action, String key, long value) {
+        long call = actor.calls().invoked(actor.number(), action, key, value);
+        return send(
+                call,
+                List.of("EXEC"),
+                reply -> {
+                    if (reply instanceof Reply.Nil) {
+                        // This says nothing about the value: a late extension is a change too.
+                        return returned(call, Result.FAIL, 0, "the watched key has changed");
+                    }
+                    return answer(
+                            call,
+                            action,
+                            reply instanceof Reply.Array all ? all.elements().get(0) : reply);
+                });
+    }
+
+    private Answer send(long call, List<String> words, Function<Reply, Answer> report) {
         if (connection == null) {
             return returned(call, Result.FAIL, 0, "no connection");
         }
         try {
-            return answer(call, action, connection.call(command.apply(call)));
+            return report.apply(connection.call(words));
         } catch (IOException unknown) {
             disconnect();
             return returned(call, Result.INFO, 0, unknown.getClass().getSimpleName());

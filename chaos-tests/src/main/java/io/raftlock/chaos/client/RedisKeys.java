@@ -32,6 +32,9 @@ final class RedisKeys implements Workload {
 
     private static final int EXPIRES_ONE_IN = 12;
     private static final int MOVES_ONE_IN = 100;
+    private static final int POLLS_ONE_IN = 4;
+    private static final int MAX_POLLS = 5;
+    private static final int LONGEST_PAUSE_MILLIS = 5;
 
     /** The part of an expiry that a holder relies on, since clocks differ. */
     private static final int TRUSTED_PERCENT = 98;
@@ -61,7 +64,14 @@ final class RedisKeys implements Workload {
         boolean expires = oneIn(EXPIRES_ONE_IN);
         long ttlMillis = expires ? SHORT_TTL_MILLIS : actor.spec().ttlMillis();
         long sentNanos = System.nanoTime();
-        Answer set = set(name, Long.toString(ttlMillis));
+        String ttl = Long.toString(ttlMillis);
+        Answer set = oneIn(3) ? acquire(name, ttl) : set(name, ttl);
+        int polls = oneIn(POLLS_ONE_IN) ? MAX_POLLS : 0;
+        while (polls-- > 0 && set.result() == Result.FAIL && !actor.gate().isStopped()) {
+            pause();
+            sentNanos = System.nanoTime();
+            set = set(name, ttl);
+        }
         Key key = new Key(name, set, ttlMillis, sentNanos);
         if (set.isOk()) {
             use(key, expires);
@@ -79,19 +89,24 @@ final class RedisKeys implements Workload {
         return actor.random().nextInt(count) == 0;
     }
 
-    private void get(String name) {
-        redis.call(Action.GET_KEY, name, 0, call -> List.of("GET", name));
+    private void pause() {
+        actor.gate().rest(actor.randomNanos(LONGEST_PAUSE_MILLIS));
+    }
+
+    private Answer get(String name) {
+        return redis.call(Action.GET_KEY, name, 0, call -> List.of("GET", name));
+    }
+
+    private Answer acquire(String name, String ttl) {
+        String wait = Integer.toString(actor.random().nextInt(LONGEST_WAIT_MILLIS));
+        return redis.call(
+                Action.ACQUIRE_KEY,
+                name,
+                0,
+                call -> List.of("RAFTLOCK.ACQUIRE", name, Long.toString(call), ttl, wait));
     }
 
     private Answer set(String name, String ttl) {
-        if (oneIn(3)) {
-            String wait = Integer.toString(actor.random().nextInt(LONGEST_WAIT_MILLIS));
-            return redis.call(
-                    Action.ACQUIRE_KEY,
-                    name,
-                    0,
-                    call -> List.of("RAFTLOCK.ACQUIRE", name, Long.toString(call), ttl, wait));
-        }
         return redis.call(
                 Action.SET_KEY,
                 name,
@@ -195,11 +210,32 @@ final class RedisKeys implements Workload {
         }
 
         void delete() {
+            if (oneIn(4) && deleteIfUnchanged()) {
+                return;
+            }
             if (oneIn(2)) {
                 call(Action.DELETE_KEY, "EVAL", RELEASE, "1", name, text());
             } else {
                 call(Action.DELETE_KEY, "DELEX", name, "IFEQ", text());
             }
+        }
+
+        /** Releases without a script. Returns false if it could not get as far as a decision. */
+        private boolean deleteIfUnchanged() {
+            if (!redis.prepare("WATCH", name)) {
+                return false;
+            }
+            Answer read = get(name);
+            if (!read.isOk() || read.number() != value) {
+                return redis.prepare("UNWATCH") && read.isOk();
+            }
+            // The key may pass to the next holder here, whom only the WATCH protects.
+            pause();
+            if (!redis.prepare("MULTI") || !redis.prepare("DEL", name)) {
+                return false;
+            }
+            redis.exec(Action.DELETE_KEY, name, value);
+            return true;
         }
 
         private String text() {

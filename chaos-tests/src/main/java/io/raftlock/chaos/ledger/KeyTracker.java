@@ -30,7 +30,6 @@ final class KeyTracker {
     private final HoldTracker holds;
     private final Map<LockName, Key> lastKeys = new HashMap<>();
     private final List<KeyChange> changes = new ArrayList<>();
-    private long redisBlocked;
     private long javaBlocked;
 
     KeyTracker(HoldTracker holds) {
@@ -55,8 +54,6 @@ final class KeyTracker {
             LockName name = transaction.keys().get(change.key());
             if (step.guard().admits(result.trueTests())) {
                 make(request, name, change, result.keys().get(change.key()).token(), position);
-            } else if (change.action() == Action.TAKE && isHeldByJava(name)) {
-                redisBlocked++;
             }
         }
     }
@@ -75,11 +72,6 @@ final class KeyTracker {
         if (isOfJava(claim) && keyOf(claim.name()) != null) {
             javaBlocked++;
         }
-    }
-
-    private boolean isHeldByJava(LockName name) {
-        Claim oldest = holds.oldestClaim(name);
-        return keyOf(name) == null && oldest != null && isOfJava(oldest);
     }
 
     /** A node that waits for a Redis client does not know the id of the call. */
@@ -176,7 +168,7 @@ final class KeyTracker {
         return List.copyOf(changes);
     }
 
-    KeyContention contention() {
-        return new KeyContention(redisBlocked, javaBlocked);
+    long javaBlocked() {
+        return javaBlocked;
     }
 }

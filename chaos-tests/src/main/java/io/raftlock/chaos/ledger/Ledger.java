@@ -38,7 +38,7 @@ public final class Ledger {
     private final long format6At;
     private final CachedHolds cached;
     private final List<KeyChange> keyChanges;
-    private final KeyContention keyContention;
+    private final long blockedByKeys;
     private final List<LoggedForce> forces;
     private final Map<Hold, List<LoggedForce>> forcesByHold = new HashMap<>();
     private final QuotaTracker quotas;
@@ -72,7 +72,7 @@ public final class Ledger {
         forces = replay.forces().forces();
         forces.forEach(force -> add(forcesByHold, new Hold(force.lock(), force.token()), force));
         keyChanges = replay.keys().changes();
-        keyContention = replay.keys().contention();
+        blockedByKeys = replay.keys().javaBlocked();
         digests = replay.digests();
         sessions = replay.sessions();
         anomalies = replay.holds().anomalies();
@@ -301,8 +301,9 @@ public final class Ledger {
         return keyChanges;
     }
 
-    public KeyContention keyContention() {
-        return keyContention;
+    /** Returns how many acquires of Java clients found a Redis key. */
+    public long blockedByKeys() {
+        return blockedByKeys;
     }
 
     /** Returns the forced releases that found a hold, in the order of the log. */

@@ -78,6 +78,8 @@ final class Controls {
                     new Control("control-keys", "ANY_VALUE_MATCHES_A_KEY", List.of(26, 27)),
                     new Control("control-keys", "A_KEY_EXPIRES_EARLY", List.of(11)),
                     new Control(
+                            "control-keys", "A_POLL_IS_ANSWERED_FROM_AN_EARLIER_READ", List.of(27)),
+                    new Control(
                             "control-redis-retries",
                             "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",
                             List.of(26)),

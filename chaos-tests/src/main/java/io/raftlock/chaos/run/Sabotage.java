@@ -55,6 +55,23 @@ public final class Sabotage {
                                             "lock/KeyCommands",
                                             "claims.clockMillis() + change.millis()",
                                             "claims.clockMillis() + change.millis() / 2"))),
+                    Map.entry(
+                            "A_POLL_IS_ANSWERED_WITHOUT_A_MAJORITY",
+                            List.of(
+                                    new SourceChange(
+                                            "net/ConfirmedReads",
+                                            "log.confirmLeadership(",
+                                            "java.util.Optional.of(log.isLeading()).ifPresent("))),
+                    Map.entry(
+                            "A_POLL_IS_ANSWERED_FROM_AN_EARLIER_READ",
+                            List.of(
+                                    new SourceChange(
+                                            "net/KeyRequests",
+                                            List.of(
+                                                    "return state.keyReads().resultIfIdle(request, clock.clusterMillis());",
+                                                    "return earlier.computeIfAbsent(List.of(request.transaction().keys(), request.transaction().tests(), clock.nanos() / 200_000_000), any -> state.keyReads().resultIfIdle(request, clock.clusterMillis()));",
+                                                    "private final RedlockWatch redlock;",
+                                                    "private final RedlockWatch redlock; private final java.util.Map<Object, KeyResult> earlier = new java.util.concurrent.ConcurrentHashMap<>();")))),
                     // Only writes: a repeated wait would block its lock for the rest of the run.
                     Map.entry(
                             "A_REDIS_COMMAND_IS_RETRIED_UNDER_A_NEW_NUMBER",

@@ -2,12 +2,12 @@ package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.checker.Evidence;
 import io.raftlock.chaos.checker.HistoryComparison;
+import io.raftlock.chaos.checker.KeyContention;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
 import io.raftlock.chaos.history.Operation;
 import io.raftlock.chaos.history.RunHistory;
 import io.raftlock.chaos.ledger.EndReason;
-import io.raftlock.chaos.ledger.KeyContention;
 import io.raftlock.chaos.ledger.LoggedForce;
 
 import java.time.Duration;
@@ -52,7 +52,7 @@ public record Totals(
 
     private static Map<String, Long> counts(Evidence evidence) {
         RunHistory history = evidence.history();
-        KeyContention contention = evidence.ledger().keyContention();
+        KeyContention contention = KeyContention.of(evidence);
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put("operations", (long) history.operations().size());
         counts.put("log entries", evidence.ledger().entries());

@@ -87,7 +87,7 @@ class KeyChecksTest {
         delete(value, 20);
         get(0, 22, 23);
         run.lock("j", "k", 30, 31);
-        fail(send(32), Returned.DECLINED, 33);
+        fail(invoke(Action.SET_KEY, 0, 32), Returned.DECLINED, 33);
         get(Returned.OTHER_HOLDER, 34, 35);
         assertThat(run.broken()).isEmpty();
         assertThat(invalidities()).noneMatch(reason -> reason.contains("Redis"));
@@ -177,6 +177,16 @@ class KeyChecksTest {
         fail(invoke(Action.SET_KEY, 0, 30), Returned.DECLINED, 31);
         set(40);
         assertThat(run.broken()).containsExactly(2, 27);
+    }
+
+    @Test
+    void aNilWithoutALogEntryPassesWhileTheKeyMayBeHeld() {
+        long value = set(10);
+        fail(invoke(Action.SET_KEY, 0, 12), Returned.DECLINED, 13);
+        long overlapping = invoke(Action.SET_KEY, 0, 19);
+        delete(value, 20);
+        fail(overlapping, Returned.DECLINED, 25);
+        assertThat(run.broken()).isEmpty();
     }
 
     @Test

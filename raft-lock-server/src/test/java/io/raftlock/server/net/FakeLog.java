@@ -22,6 +22,9 @@ import java.util.function.Function;
 final class FakeLog implements ReplicatedLog {
     int formatOfAll = 0;
 
+    /** Whether {@link #delay} also holds back the results of confirmations. */
+    boolean delaysConfirmations;
+
     private final LockStateMachine machine;
     private Leadership leadership = new Leadership("LEADER", 1, true, "n1");
     private Consumer<Applied> applied = ignored -> {};
@@ -120,7 +123,12 @@ final class FakeLog implements ReplicatedLog {
 
     @Override
     public void confirmLeadership(Consumer<Boolean> confirmed) {
-        confirmed.accept(leadership.leading() && !deposed);
+        boolean leads = leadership.leading() && !deposed;
+        if (isDelaying && delaysConfirmations) {
+            delayed.add(() -> confirmed.accept(leads));
+        } else {
+            confirmed.accept(leads);
+        }
     }
 
     @Override
