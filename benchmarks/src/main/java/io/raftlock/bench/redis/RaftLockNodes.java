@@ -50,8 +50,21 @@ final class RaftLockNodes implements Replicas {
 
     @Override
     public int port() {
-        String address =
-                Objects.requireNonNull(cluster.awaitLeader(BOUND).environment().get(ADDRESS));
+        return portOf(cluster.awaitLeader(BOUND));
+    }
+
+    /** Returns the Redis ports of all nodes. */
+    List<Integer> ports() {
+        return cluster.nodes().stream().map(RaftLockNodes::portOf).toList();
+    }
+
+    /** Returns the index of the last entry that the leader has applied. */
+    long appliedIndex() {
+        return cluster.awaitLeader(BOUND).status().orElseThrow().appliedIndex();
+    }
+
+    private static int portOf(NodeProcess node) {
+        String address = Objects.requireNonNull(node.environment().get(ADDRESS));
         return Integer.parseInt(address.substring(address.indexOf(':') + 1));
     }
 

@@ -1,4 +1,4 @@
-/** The demonstration of one Redis program through a failover of Redis and of raft-lock. */
+/** Redis programs: one through a failover of Redis and of raft-lock, and many that poll a key. */
 @NullMarked
 package io.raftlock.bench.redis;
 
