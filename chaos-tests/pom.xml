@@ -60,6 +60,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-redis-spring</artifactId>
+      <version>${shedlock6.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Spring Integration brings a newer version. -->
+          <groupId>org.springframework.data</groupId>
+          <artifactId>spring-data-redis</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -73,6 +86,12 @@
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-redis</artifactId>
       <version>6.5.10</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <version>8.0.2</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -132,10 +151,8 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <ignoredUnusedDeclaredDependencies combine.children="append">
-            <d>io.lettuce:lettuce-core</d>
-          </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies combine.children="append">
+            <d>net.javacrumbs.shedlock:shedlock-core</d>
             <d>org.springframework*:*</d>
           </ignoredUsedUndeclaredDependencies>
         </configuration>

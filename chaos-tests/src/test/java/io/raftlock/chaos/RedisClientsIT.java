@@ -11,12 +11,18 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Programs;
 
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.core.ValueOperations;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
 import java.io.BufferedReader;
@@ -25,6 +31,8 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,11 +42,13 @@ import java.util.concurrent.locks.Lock;
 
 /**
  * Unchanged Redis clients acquire a lock at a follower. Then the leader is killed, and they
- * contend, extend, release and let a lock expire. {@code .ci/run} installs the programs.
+ * contend, extend, release and let a lock expire. Others use the nodes as Sentinels, or need only
+ * their defaults accepted. The nodes have default settings. {@code .ci/run} installs the programs.
  */
 class RedisClientsIT {
     private static final Path PROGRAMS = Path.of("src", "test", "resources", "redis");
     private static final String PYTHON = "/usr/bin/python3";
+    private static final String PHP = "/usr/bin/php";
     private static final Map<NodeProcess, Integer> PORTS = new HashMap<>();
 
     private static ProcessCluster cluster;
@@ -75,26 +85,96 @@ class RedisClientsIT {
         cluster.awaitLeader(Patience.LONG).kill();
     }
 
-    @Test
-    void redisPy() throws Exception {
+    private static ProcessBuilder python(String program) {
         assumeTrue(
                 Files.exists(Path.of(PYTHON))
                         && Programs.attempt(List.of(PYTHON, "-c", "import redis")).exitCode() == 0,
                 "python3-redis is not installed");
-        run(new ProcessBuilder(PYTHON, PROGRAMS.resolve("redis_py.py").toString(), "" + port));
+        return new ProcessBuilder(PYTHON, PROGRAMS.resolve(program).toString());
+    }
+
+    private static ProcessBuilder node(String program) {
+        String modules = System.getenv("RAFT_LOCK_TEST_REDLOCK");
+        assumeTrue(modules != null, "RAFT_LOCK_TEST_REDLOCK names no node_modules");
+        ProcessBuilder node = new ProcessBuilder("node", PROGRAMS.resolve(program).toString());
+        node.environment().put("NODE_PATH", modules);
+        return node;
+    }
+
+    @Test
+    void redisPy() throws Exception {
+        run(python("redis_py.py"));
     }
 
     @Test
     void redlockOnIoredis() throws Exception {
-        String modules = System.getenv("RAFT_LOCK_TEST_REDLOCK");
-        assumeTrue(modules != null, "RAFT_LOCK_TEST_REDLOCK names no node_modules");
-        ProcessBuilder node =
-                new ProcessBuilder("node", PROGRAMS.resolve("redlock.mjs").toString(), "" + port);
-        node.environment().put("NODE_PATH", modules);
-        run(node);
+        run(node("redlock.mjs"));
     }
 
-    private static void run(ProcessBuilder program) throws Exception {
+    @Test
+    void sentinelClientsLockAgainAfterTheLeaderIsKilled() throws Exception {
+        try (SentinelClients clients = new SentinelClients(List.copyOf(PORTS.values()))) {
+            clients.addProgram("redis-py", python("redis_py_sentinel.py"));
+            clients.addProgram("ioredis", node("ioredis-sentinel.mjs"));
+            clients.addJedis();
+            clients.addLettuce();
+            clients.lockAfter(cluster.awaitLeader(Patience.LONG)::kill);
+        }
+    }
+
+    @Test
+    void phpredis() {
+        assumeTrue(
+                Files.exists(Path.of(PHP))
+                        && Programs.attempt(List.of(PHP, "--ri", "redis")).exitCode() == 0,
+                "php-cli and php-redis are not installed");
+        List<String> command = List.of(PHP, PROGRAMS.resolve("phpredis.php").toString(), "" + port);
+        assertThat(Programs.check(Patience.LONG, command, "").strip()).isEqualTo("passed");
+    }
+
+    @Test
+    void shedLockWithALongExpiry() {
+        LettuceConnectionFactory redis = new LettuceConnectionFactory("127.0.0.1", port);
+        redis.start();
+        try {
+            RedisLockProvider provider = new RedisLockProvider(redis);
+            LockConfiguration job =
+                    new LockConfiguration(
+                            Instant.now(), "job", Duration.ofMinutes(14), Duration.ZERO);
+            SimpleLock first = provider.lock(job).orElseThrow();
+            assertThat(provider.lock(job)).isEmpty();
+            first.extend(Duration.ofHours(1), Duration.ZERO).orElseThrow().unlock();
+
+            // With lockAtLeastFor, unlocking only shortens the expiry.
+            SimpleLock second = provider.lock(job).orElseThrow();
+            second.extend(Duration.ofHours(1), Duration.ofMinutes(5)).orElseThrow().unlock();
+            assertThat(provider.lock(job)).isEmpty();
+        } finally {
+            redis.destroy();
+        }
+    }
+
+    @Test
+    void springsDefaultTemplateWithSerializedKeys() {
+        LettuceConnectionFactory redis = new LettuceConnectionFactory("127.0.0.1", port);
+        redis.start();
+        try {
+            RedisTemplate<Object, Object> template = new RedisTemplate<>();
+            template.setConnectionFactory(redis);
+            template.afterPropertiesSet();
+            ValueOperations<Object, Object> keys = template.opsForValue();
+            assertThat(keys.setIfAbsent("template", "me", Duration.ofHours(1))).isTrue();
+            assertThat(keys.setIfAbsent("template", "you", Duration.ofHours(1))).isFalse();
+            assertThat(keys.get("template")).isEqualTo("me");
+            assertThat(template.delete("template")).isTrue();
+            assertThat(keys.get("template")).isNull();
+        } finally {
+            redis.destroy();
+        }
+    }
+
+    private void run(ProcessBuilder program) throws Exception {
+        program.command().add("" + port);
         Process process = program.redirectErrorStream(true).start();
         try (BufferedReader output = process.inputReader();
                 Writer input = process.outputWriter()) {
