@@ -26,7 +26,7 @@ import java.util.Set;
         description = "Shows who held a lock, when, and why each hold ended.",
         footer = {
             "  raft-lock history nightly --since 03:12",
-            "  raft-lock history --token 8523776      that hold, and the next one",
+            "  raft-lock history --token 8523776",
             "  raft-lock history --lost --since 12h",
             "  raft-lock history --prefix orders/ --client billing --json"
         },

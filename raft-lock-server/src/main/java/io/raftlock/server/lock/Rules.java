@@ -25,6 +25,10 @@ final class Rules {
         return format >= Snapshot.LIFETIMES_FORMAT;
     }
 
+    private boolean isFormat7() {
+        return format >= Snapshot.NESTING_FORMAT;
+    }
+
     /** Before format 4, snapshots have no place for the time of a grant, so it is 0. */
     boolean recordsGrantTimes() {
         return format >= Snapshot.KINDS_FORMAT;
@@ -47,12 +51,12 @@ final class Rules {
 
     /** In format 6, {@link LegacySetPasses} bounds the passes, and Redis clients never pass. */
     boolean passesSetsByCaller() {
-        return format >= Snapshot.NESTING_FORMAT;
+        return isFormat7();
     }
 
     /** In format 6, the limit on expiries is the grace period, so a restore need not know them. */
     boolean tracksLongestExpiry() {
-        return format >= Snapshot.NESTING_FORMAT;
+        return isFormat7();
     }
 
     /** Before format 6, a request for more permits than there are waits and blocks the queue. */

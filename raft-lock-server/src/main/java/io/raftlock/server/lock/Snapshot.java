@@ -51,7 +51,10 @@ public record Snapshot(
      */
     public static final int LIFETIMES_FORMAT = 6;
 
-    /** The first format with nested acquires, and with the rules of {@link SetRounds}. */
+    /**
+     * The format that added nested acquires, the rules of {@link SetRounds}, the commands for the
+     * history, and the versions and grace period of keys.
+     */
     public static final int NESTING_FORMAT = 7;
 
     /** The state before the first entry. */

@@ -4,6 +4,8 @@ import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +25,12 @@ final class OpenConnections {
      */
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /**
+     * Lets clients that are reconnecting finish first. ioredis gives up for good if a switch
+     * interrupts it.
+     */
+    private static final long PUBLISH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final GatewayNode node;
     private final GatewayPlatform platform;
     private final Upstreams upstreams;
@@ -34,6 +42,8 @@ final class OpenConnections {
 
     private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
     private long leaderSeenNanos;
+    private @Nullable HostPort known;
+    private long knownSinceNanos;
     private boolean isTicking;
 
     /**
@@ -84,7 +94,7 @@ final class OpenConnections {
             long nowNanos = platform.nanoTime();
             if (!node.leadership().leaderId().isEmpty()) {
                 leaderSeenNanos = nowNanos;
-                publish();
+                publish(nowNanos);
             } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS) {
                 endOlderThan(nowNanos - LEADERLESS_NANOS);
             }
@@ -93,9 +103,13 @@ final class OpenConnections {
         }
     }
 
-    private void publish() {
+    private void publish(long nowNanos) {
         HostPort address = subscribers.isEmpty() ? null : master.current();
-        if (address != null) {
+        if (address != null && !address.equals(known)) {
+            known = address;
+            knownSinceNanos = nowNanos;
+        }
+        if (address != null && nowNanos - knownSinceNanos >= PUBLISH_DELAY_NANOS) {
             List.copyOf(subscribers).forEach(subscriber -> subscriber.publishNews(address));
         }
     }
