@@ -7,8 +7,8 @@ import java.util.ServiceLoader;
 
 /**
  * Observes every entry that this node applies, for an audit of who held which lock when, or for
- * tests that compare what clients saw with the log. Nothing else keeps that for long: snapshots
- * replace entries, and the state forgets holds that have ended.
+ * tests that compare what clients saw with the log. Unlike the lock history, it is told of every
+ * hold and has no gaps of its own.
  *
  * <p>Observers are found on the class path by {@link ServiceLoader}; the server ships with none.
  */
