@@ -53,6 +53,12 @@ final class InspectCommand implements Callable<Integer> {
                         + (members.isEmpty() ? "not recorded" : String.join(", ", members)));
         text.add("highest token  " + backup.highestToken());
         text.add("grace period   " + LockText.time(graceMillis));
+        long keyMillis = backup.state().keyLimits().longestMillis();
+        if (keyMillis > graceMillis) {
+            text.add(
+                    "Redis keys     expiries of up to %s, so a restore needs --grace"
+                            .formatted(LockText.time(keyMillis)));
+        }
         text.add("");
         text.add("What a restore does:");
         text.addAll(contents.lines());

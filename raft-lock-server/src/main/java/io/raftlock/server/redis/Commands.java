@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Understands the commands of one connection, and keeps what they set for it. */
 final class Commands {
@@ -130,7 +131,7 @@ final class Commands {
             case "WATCH" -> watch(multi.watch(words, names));
             case "UNWATCH" -> done(multi::reset);
             case "MULTI" -> done(multi::begin);
-            case "EXEC" -> transact(multi.exec(names));
+            case "EXEC" -> exec();
             case "DISCARD" -> {
                 if (!multi.isOpen()) {
                     throw new Refusal("ERR DISCARD without MULTI");
@@ -178,6 +179,15 @@ final class Commands {
                                             multi.watched(keys, versions);
                                             return Reply.OK;
                                         }));
+    }
+
+    private Task exec() {
+        Function<Refusal, Reply> refusalReply = multi.refusalReply();
+        try {
+            return transact(multi.exec(names)).withRefusalReply(refusalReply);
+        } catch (Refusal refusal) {
+            return Task.failed(refusal).withRefusalReply(refusalReply);
+        }
     }
 
     private Task transact(Plan plan) {

@@ -22,7 +22,9 @@ record KeyNames(int database) {
         try {
             return new LockName(prefix + text(key));
         } catch (IllegalArgumentException tooLong) {
-            throw Refusal.byPolicy("keys are lock names, and " + tooLong.getMessage());
+            throw Refusal.byPolicy(
+                    "keys are lock names, with a prefix for their database and with binary bytes escaped, and "
+                            + tooLong.getMessage());
         }
     }
 

@@ -7,6 +7,7 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,11 +107,27 @@ final class Multi {
         if (!KeyCalls.isInScripts(command) && !Scripts.isCall(command)) {
             hasRefused = true;
             throw Refusal.byPolicy(
-                    "a transaction may have only commands on locks, but has %s: raft-lock is not a cache"
+                    "a transaction may have only scripts and the commands that scripts may call, but has %s"
                             .formatted(Words.shown(command)));
         }
         queued.add(words);
         return QUEUED;
+    }
+
+    /**
+     * Returns how to answer an EXEC that is refused. Without watched keys, phpredis expects a list
+     * and hangs on an error. With them, clients take any list for success.
+     */
+    Function<Refusal, Reply> refusalReply() {
+        if (queued == null || queued.isEmpty() || isAborted() || !watched.isEmpty()) {
+            return Refusal::reply;
+        }
+        int count = queued.size();
+        return refusal -> new Reply.Array(Collections.nCopies(count, refusal.reply()));
+    }
+
+    private boolean isAborted() {
+        return hasRefused || failedWatches > 0;
     }
 
     /** Ends the transaction, and returns what it does. */
@@ -120,7 +137,7 @@ final class Multi {
             throw new Refusal("ERR EXEC without MULTI");
         }
         try {
-            if (hasRefused || failedWatches > 0) {
+            if (isAborted()) {
                 throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
             }
             List<Function<Branch, Object>> walks = commands.stream().map(this::walk).toList();

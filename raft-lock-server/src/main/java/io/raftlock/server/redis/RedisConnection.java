@@ -56,6 +56,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         int count = 1;
         @Nullable Task task;
         @Nullable Reply reply;
+        boolean isRefused;
 
         /** Why an earlier command has waited for the leader in vain, while this one waited too. */
         @Nullable Refusal outage;
@@ -258,15 +259,12 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private Task understand(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
             commands.missed();
-            return new Task(
-                    List.of(),
-                    false,
-                    () -> CompletableFuture.failedFuture(Refusal.byPolicy(TOO_LARGE)));
+            return Task.failed(Refusal.byPolicy(TOO_LARGE));
         }
         try {
             return commands.understand(slot.command.words());
         } catch (RuntimeException failure) {
-            return new Task(List.of(), false, () -> CompletableFuture.failedFuture(failure));
+            return Task.failed(failure);
         }
     }
 
@@ -287,7 +285,8 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         isOneAlone &= !task.runsAlone();
         task.keys().forEach(keysInUse::remove);
-        slot.reply = cause instanceof Refusal refusal ? refusal.reply() : reply;
+        slot.isRefused = cause instanceof Refusal;
+        slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
         if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.outage == null) {
             // Otherwise each would wait as long again, and run long after its sender gave up.
             unbegun.forEach(waiting -> waiting.outage = refusal);
@@ -346,7 +345,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private void write(Slot slot, ByteBuf out) {
         if (slot.reply != null) {
-            (slot.reply instanceof Reply.Failure ? metrics.refused : metrics.done)
+            (slot.isRefused || slot.reply instanceof Reply.Failure ? metrics.refused : metrics.done)
                     .addAndGet(slot.count);
             for (int i = 0; i < slot.count; i++) {
                 slot.reply.write(out, commands.version());

@@ -130,6 +130,18 @@ class LockLibrariesTest {
     }
 
     @Test
+    void eachCommandOfARefusedTransactionWithoutWatchGetsTheError() throws IOException {
+        try (LockGrant unused = java.lock("in-use").acquire()) {
+            for (String refused : List.of("SET in-use me PX 9000", "SET forever me NX")) {
+                assertThat((List<?>) exec("SET first me NX PX 9000", refused))
+                        .hasSize(2)
+                        .allMatch(reply -> reply.toString().startsWith("-REFUSED"));
+            }
+        }
+        assertThat(redis.run("EXISTS first")).isEqualTo(0L);
+    }
+
+    @Test
     void aTransactionAfterAFailedWatchOrWithARefusedCommandIsDiscarded() throws IOException {
         redis.run("SET kept me NX PX 600000");
         assertThat(redis.run("WATCH 1 2 3 4 5 6 7 8 kept")).asString().startsWith("-REFUSED");
