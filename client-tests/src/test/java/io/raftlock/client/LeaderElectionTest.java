@@ -65,7 +65,9 @@ class LeaderElectionTest extends SimulatedClient {
                                 && !(request instanceof Request.Attach attach
                                         && sessions.contains(attach.session()))
                                 && !(request instanceof Request.CloseSession close
-                                        && sessions.contains(close.session()));
+                                        && sessions.contains(close.session()))
+                                && !(request instanceof Request.GiveUpSession giveUp
+                                        && sessions.contains(giveUp.close().session()));
     }
 
     @Test

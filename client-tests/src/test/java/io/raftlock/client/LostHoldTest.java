@@ -34,7 +34,7 @@ class LostHoldTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(3));
         assertThat(valueOf(next).isHeld()).isTrue();
         assertThat(client.sessionId().orElseThrow().toString()).isNotEqualTo(first);
-        assertThat(cluster.count(Request.CloseSession.class)).isPositive();
+        assertThat(cluster.count(Request.GiveUpSession.class)).isPositive();
         assertThat(server.sessions()).hasSize(1);
     }
 
@@ -78,7 +78,7 @@ class LostHoldTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(1));
         SessionId old = session();
         cluster.responseArrives = (response, push) -> response.kind() != Response.Kind.KEPT_ALIVE;
-        cluster.putsOff(Request.CloseSession.class);
+        cluster.putsOff(Request.GiveUpSession.class);
         loop.advance(TTL);
         assertThat(failureOf(first)).isInstanceOf(SessionExpiredException.class);
         cluster.responseArrives = (response, push) -> true;

@@ -135,7 +135,9 @@ public record HoldRecord(
         CANCELLED(7, "cancelled before the caller got it"),
         DETACHED(8, "detached"),
         TAKEN_UP(9, "taken up"),
-        REPLACED(10, "overwritten with another value");
+        REPLACED(10, "overwritten with another value"),
+        /** The client could not renew its lease, and closed the session before it expired. */
+        GAVE_UP(11, "holder gave up its lease");
 
         private final int code;
         private final String text;
@@ -156,7 +158,10 @@ public record HoldRecord(
 
         /** Whether the lock was taken from a holder that may still have been using it. */
         public boolean isLoss() {
-            return this == SESSION_EXPIRED || this == TIME_LIMIT || this == FORCED;
+            return this == SESSION_EXPIRED
+                    || this == GAVE_UP
+                    || this == TIME_LIMIT
+                    || this == FORCED;
         }
     }
 

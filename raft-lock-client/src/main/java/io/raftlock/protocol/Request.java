@@ -42,6 +42,12 @@ public sealed interface Request {
     record CloseSession(SessionId session, SessionSecret secret) implements Request {}
 
     /**
+     * Closes a session whose client has reported its locks as lost, so that the history does too.
+     * Since version 4. Internal, not public API.
+     */
+    record GiveUpSession(CloseSession close) implements Request {}
+
+    /**
      * Keeps the session alive, and asks what has become of acquires that were still queued as far
      * as the client knows. So a grant whose push was lost is late but not lost.
      */
@@ -681,7 +687,8 @@ public sealed interface Request {
         LIST_BUSIEST(51, 4, ListBusiest.class),
         FIRST_ATTEMPT(52, 4, FirstAttempt.class),
         READ_VERSIONS(53, 4, ReadVersions.class),
-        DESCRIBE_REDIS_PORT(54, 4, DescribeRedisPort.class);
+        DESCRIBE_REDIS_PORT(54, 4, DescribeRedisPort.class),
+        GIVE_UP_SESSION(55, 4, GiveUpSession.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

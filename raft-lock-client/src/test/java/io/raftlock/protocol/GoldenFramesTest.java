@@ -376,6 +376,9 @@ class GoldenFramesTest {
         response("response.versions", new Response.Versions(List.of(version)));
         request("request.describe_redis_port", new Request.DescribeRedisPort());
         response("response.redis_port", new Response.RedisPort("r:3"));
+        request(
+                "request.give_up_session",
+                new Request.GiveUpSession(new Request.CloseSession(SESSION, SECRET)));
         request("request.describe_cluster", new Request.DescribeCluster());
         Response.Member voter =
                 new Response.Member(new MemberAddresses("n", "r:1", "c:2"), MemberState.VOTER);

@@ -75,7 +75,7 @@ final class HistoryCommand extends LeaderCommand {
 
     @Option(
             names = "--lost",
-            description = "Only lost holds: session expired, time limit reached, or forced.")
+            description = "Only lost holds: lease not renewed, time limit reached, or forced.")
     private boolean isLostOnly;
 
     @Option(

@@ -86,7 +86,8 @@ final class HoldEnds {
                             : Set.of(Outcome.RELEASED, Outcome.TIME_LIMIT);
             case CANCELLED -> Set.of(Outcome.CANCELLED);
             case SESSION_EXPIRED -> Set.of(Outcome.SESSION_EXPIRED);
-            case SESSION_CLOSED -> Set.of(Outcome.SESSION_CLOSED);
+            // Nor does it know why a client closed its session.
+            case SESSION_CLOSED -> Set.of(Outcome.SESSION_CLOSED, Outcome.GAVE_UP);
             case MAX_HOLD -> Set.of(hasSession ? Outcome.TIME_LIMIT : Outcome.EXPIRED);
             case FORCED, DELETED -> Set.of(Outcome.FORCED);
             case TAKEN_UP -> Set.of(Outcome.TAKEN_UP);

@@ -29,6 +29,16 @@ public record LockedRun(
      */
     public int run(List<String> command, @Nullable Duration wait)
             throws IOException, InterruptedException {
+        return run(command, wait, () -> {});
+    }
+
+    /**
+     * Like {@link #run(List, Duration)}.
+     *
+     * @param whenLost run once the command has been stopped for the loss of the lock
+     */
+    public int run(List<String> command, @Nullable Duration wait, Runnable whenLost)
+            throws IOException, InterruptedException {
         control.catchSignals();
         try (Watchdog watchdog = Watchdog.start()) {
             CompletableFuture<Optional<LockGrant>> acquire = acquire(wait);
@@ -45,7 +55,7 @@ public record LockedRun(
                 if (state == JobControl.State.RUNNING) {
                     runningNanos = System.nanoTime();
                     if (acquire.isDone() && acquire.join().filter(this::awaitsRenewal).isEmpty()) {
-                        return run(command, acquire.join(), watchdog);
+                        return run(command, acquire.join(), watchdog, whenLost);
                     }
                 } else if (System.nanoTime() - runningNanos > ttl.toNanos()) {
                     return abandon("it was paused for longer than its TTL");
@@ -56,15 +66,22 @@ public record LockedRun(
         }
     }
 
-    private int run(List<String> command, Optional<LockGrant> grant, Watchdog watchdog)
+    private int run(
+            List<String> command, Optional<LockGrant> grant, Watchdog watchdog, Runnable whenLost)
             throws IOException, InterruptedException {
         if (grant.isEmpty()) {
             listener.notAcquired();
             return conflictCode;
         }
-        return grant.get().isHeld()
-                ? new Supervisor(grant.get(), ttl, watchdog, control, listener).run(command)
-                : abandon("the lock was lost before it could begin");
+        if (!grant.get().isHeld()) {
+            return abandon("the lock was lost before it could begin");
+        }
+        Supervisor supervisor = new Supervisor(grant.get(), ttl, watchdog, control, listener);
+        int exitCode = supervisor.run(command);
+        if (supervisor.isLost()) {
+            whenLost.run();
+        }
+        return exitCode;
     }
 
     private int abandon(String why) {

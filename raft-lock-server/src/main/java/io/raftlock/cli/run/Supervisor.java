@@ -75,6 +75,11 @@ final class Supervisor {
         return isLost ? ExitCode.LOCK_LOST : job.exitCode();
     }
 
+    /** Whether the job was stopped because the lock could not be kept. */
+    boolean isLost() {
+        return isLost;
+    }
+
     /** Returns when the job has ended, or has to be killed. */
     private void follow(Job job) throws IOException, InterruptedException {
         Deadlines sent = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);

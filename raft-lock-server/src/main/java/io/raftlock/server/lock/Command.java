@@ -150,12 +150,21 @@ public sealed interface Command {
     }
 
     /**
-     * An operator's command that may end holds, with who sent it and why. Has the effect of that
-     * command; the rest is for the history.
+     * A command that may end holds, with who sent it and why. Has the effect of that command; the
+     * rest is for the history.
      */
     record Attributed(String user, String reason, Command command) implements Command {
         public Attributed {
             Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
+        }
+
+        /** Returns the close of a session that its own client has given up. It has no user. */
+        public static Attributed givenUp(CloseSession close) {
+            return new Attributed("", "", close);
+        }
+
+        boolean isGivenUp() {
+            return user.isEmpty() && command instanceof CloseSession;
         }
 
         public static boolean mayCarry(Kind kind) {

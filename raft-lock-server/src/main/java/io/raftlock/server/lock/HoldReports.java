@@ -44,6 +44,9 @@ public final class HoldReports {
     /** The user that the current command removes, which {@link Access} no longer knows. */
     private @Nullable User removed;
 
+    /** Whether the current command closes a session whose client has given up its lease. */
+    private boolean isGivenUp;
+
     private record Operator(String name, String reason) {}
 
     HoldReports(Sessions sessions, Access access, Locks locks, long position) {
@@ -93,6 +96,7 @@ public final class HoldReports {
     void endCommand() {
         operator = null;
         removed = null;
+        isGivenUp = false;
     }
 
     void endEntry(long at) {
@@ -101,7 +105,8 @@ public final class HoldReports {
     }
 
     void attribute(Command.Attributed command) {
-        operator = new Operator(command.user(), command.reason());
+        isGivenUp = command.isGivenUp();
+        operator = isGivenUp ? null : new Operator(command.user(), command.reason());
     }
 
     void removing(User user) {
@@ -153,6 +158,9 @@ public final class HoldReports {
         }
         if (hasOperator || removed != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
             return Outcome.FORCED;
+        }
+        if (isGivenUp) {
+            return Outcome.GAVE_UP;
         }
         return cause == Outcome.RELEASED && hold.isExpired(clockMillis)
                 ? Outcome.TIME_LIMIT

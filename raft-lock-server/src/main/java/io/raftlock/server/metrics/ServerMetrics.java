@@ -168,6 +168,7 @@ public final class ServerMetrics implements AutoCloseable {
             endedSessions.put(reason, counter("raftlock.sessions.ended", help, "reason", label));
         }
         registerLoss(HoldRecord.Outcome.SESSION_EXPIRED, EndReason.SESSION_EXPIRED);
+        registerLoss(HoldRecord.Outcome.GAVE_UP, EndReason.SESSION_EXPIRED);
         registerLoss(HoldRecord.Outcome.TIME_LIMIT, EndReason.MAX_HOLD_REACHED);
         registerLoss(HoldRecord.Outcome.FORCED, EndReason.FORCED);
     }

@@ -183,6 +183,10 @@ public final class RequestRouter {
                             from,
                             callId,
                             () -> calls.closeSession(from, callId, (Request.CloseSession) request));
+            case GIVE_UP_SESSION -> {
+                Request.CloseSession close = ((Request.GiveUpSession) request).close();
+                onLeader(from, callId, () -> calls.giveUpSession(from, callId, close));
+            }
             case KEEP_ALIVE ->
                     onLeader(
                             from,

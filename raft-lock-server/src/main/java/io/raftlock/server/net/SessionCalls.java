@@ -148,6 +148,14 @@ final class SessionCalls {
                 verdict -> answers.answer(from, callId, 0, verdict));
     }
 
+    void giveUpSession(ClientConnection from, long callId, Request.CloseSession request) {
+        Command.CloseSession close = new Command.CloseSession(request.session(), request.secret());
+        Command givenUp = Command.Attributed.givenUp(close);
+        log.propose(
+                log.read(LockStateMachine::format) >= givenUp.requiredFormat() ? givenUp : close,
+                verdict -> answers.answer(from, callId, 0, verdict));
+    }
+
     void keepAlive(ClientConnection from, RequestFrame frame, Request.KeepAlive request) {
         long callId = frame.callId();
         if (request.pending().size() > ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE) {

@@ -562,8 +562,8 @@ components:
         estimated: {type: boolean, description: "Whether the times are estimates"}
         outcome:
           type: string
-          description: "held, released, session-closed, session-expired, time-limit, forced, expired, cancelled, detached, taken-up or replaced"
-        lost: {type: boolean, description: "True for session-expired, time-limit and forced"}
+          description: "held, released, session-closed, session-expired, gave-up, time-limit, forced, expired, cancelled, detached, taken-up or replaced"
+        lost: {type: boolean, description: "True for session-expired, gave-up, time-limit and forced"}
         forcedBy: {type: [string, "null"]}
         reason: {type: [string, "null"]}
         message: {type: string, description: "The outcome, for people"}

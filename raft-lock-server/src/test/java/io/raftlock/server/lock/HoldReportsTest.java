@@ -159,6 +159,17 @@ class HoldReportsTest {
     }
 
     @Test
+    void aClientThatGivesUpItsLeaseHasLostItsHolds() {
+        log.apply(job.acquire("a"));
+        log.apply(job.acquire("b"));
+        log.apply(new Command.ForceRelease(new LockName("b"), 0, 100, "hangs"));
+        log.apply(Command.Attributed.givenUp(job.close()));
+
+        assertThat(outcomes()).containsExactly("mutex gave-up", "mutex forced");
+        assertThat(ended).allMatch(hold -> hold.outcome().isLoss());
+    }
+
+    @Test
     void aDetachedHoldGoesOnAsAReservationUntilItIsTakenUp() {
         long token = take(job.acquire("a"));
         log.apply(job.detach("a", token, 5_000, 77));

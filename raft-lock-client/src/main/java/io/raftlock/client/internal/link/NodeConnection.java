@@ -186,6 +186,9 @@ final class NodeConnection implements Transport.Listener {
     }
 
     private Request withKnownHints(Request request) {
+        if (request instanceof Request.GiveUpSession giveUp && !calls.understands(request)) {
+            return giveUp.close();
+        }
         return calls.version() < FIRST_WITH_NESTING
                         && request instanceof Request.AcquireWithExtras with
                 ? with.extras().with(ExtraTerm.NESTED_IN, 0).addTo(with.acquire())

@@ -13,9 +13,9 @@ import io.raftlock.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -34,7 +34,8 @@ final class SessionCloser {
     private final LeaderLink link;
     private final Backoff backoff;
 
-    private final Set<ClientSession> waiting = new LinkedHashSet<>();
+    /** With whether their leases ran out. */
+    private final Map<ClientSession, Boolean> waiting = new LinkedHashMap<>();
 
     /**
      * Releases that were under way when the client was closed: the end of the session does their
@@ -52,11 +53,11 @@ final class SessionCloser {
     }
 
     /** Closes the session now, or as soon as there is a connection. */
-    void close(ClientSession session) {
+    void close(ClientSession session, boolean hasLeaseRunOut) {
         if (session.id().isEmpty() || waiting.size() == MAX_WAITING) {
             return;
         }
-        waiting.add(session);
+        waiting.put(session, hasLeaseRunOut);
         if (link.isUp()) {
             send(session);
         } else {
@@ -94,16 +95,15 @@ final class SessionCloser {
     }
 
     void linkUp() {
-        waiting.forEach(this::send);
+        waiting.keySet().forEach(this::send);
     }
 
     private void send(ClientSession session) {
-        session.id()
-                .ifPresent(
-                        id ->
-                                link.send(
-                                        new Request.CloseSession(id, session.secret()),
-                                        (response, sent) -> answered(session, response)));
+        Request.CloseSession close =
+                new Request.CloseSession(session.id().orElseThrow(), session.secret());
+        link.send(
+                waiting.getOrDefault(session, false) ? new Request.GiveUpSession(close) : close,
+                (response, sent) -> answered(session, response));
     }
 
     private void answered(ClientSession session, Response response) {
@@ -118,7 +118,7 @@ final class SessionCloser {
         Loop.Timer unused =
                 loop.schedule(
                         () -> {
-                            if (waiting.contains(session) && link.isUp()) {
+                            if (waiting.containsKey(session) && link.isUp()) {
                                 send(session);
                             }
                         },

@@ -354,7 +354,7 @@ public final class SessionKeeper
         events.lost(reason);
         ending = null;
         if (reason == LossReason.LEASE_RAN_OUT) {
-            closer.close(current);
+            closer.close(current, true);
         }
 
         leftovers.unsent().forEach(owner::resubmit);
@@ -363,6 +363,14 @@ public final class SessionKeeper
         } else if (session == null && link.isUp()) {
             owner.served();
             connection.askForLeader(describeCalls::start);
+        }
+    }
+
+    /** Treats the session's lease as run out. */
+    public void giveUpLease() {
+        ClientSession current = session;
+        if (current != null && current.id().isPresent()) {
+            lost(current, LossReason.LEASE_RAN_OUT);
         }
     }
 
@@ -406,7 +414,7 @@ public final class SessionKeeper
                     current.end(LossReason.CLIENT_CLOSED, "", Errors::closed);
             leftovers.unsent().forEach(call -> call.fail(Errors::closed));
             releases = leftovers.releases();
-            closer.close(current);
+            closer.close(current, false);
         }
         closer.finish(releases, afterwards);
     }
