@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.server.ExitCode;
+import io.raftlock.server.ExitCode;
 import io.raftlock.server.LocalCluster;
 
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +72,19 @@ class HistoryCommandTest {
         assertThat(holds.get(0).get("estimated").asBoolean()).isFalse();
         assertThat(Instant.parse(holds.get(0).get("began").asText()))
                 .isBetween(before.minusSeconds(1), Instant.now());
+    }
+
+    @Test
+    void aCommandThatRunHadToStopHasLostItsLock(@TempDir Path other) throws Exception {
+        try (RunProcess run =
+                new RunProcess(other, cluster.endpoints()[0], "stopped", "30s", "sleep 600; true")) {
+            run.awaitSleeps(1);
+            run.watchdog().destroyForcibly();
+            assertThat(run.exitCode()).as(run::errors).isEqualTo(ExitCode.LOCK_LOST);
+        }
+
+        assertThat(json("history", "stopped", "--lost", "--json").findValuesAsText("outcome"))
+                .containsExactly("gave-up");
     }
 
     @Test
