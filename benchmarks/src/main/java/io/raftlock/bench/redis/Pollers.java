@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Pollers implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    private record Poller(Socket socket, BufferedReader replies, byte[] command) {}
+    private record Poller(Socket socket, BufferedReader replies, String command) {}
 
     private final List<Poller> pollers = new ArrayList<>();
     private final AtomicLong answered = new AtomicLong();
@@ -47,12 +47,12 @@ final class Pollers implements AutoCloseable {
                         task -> new Thread(task, "pollers").start());
     }
 
-    private static byte[] encode(String... words) {
+    private static String encode(String... words) {
         StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
         for (String word : words) {
             command.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
         }
-        return command.toString().getBytes(StandardCharsets.US_ASCII);
+        return command.toString();
     }
 
     private void poll(long intervalNanos) {
@@ -66,7 +66,9 @@ final class Pollers implements AutoCloseable {
                     if (!isFirst) {
                         awaitNil(poller);
                     }
-                    poller.socket().getOutputStream().write(poller.command());
+                    poller.socket()
+                            .getOutputStream()
+                            .write(poller.command().getBytes(StandardCharsets.US_ASCII));
                 }
                 LockSupport.parkNanos(beganNanos + intervalNanos - System.nanoTime());
             }
