@@ -42,11 +42,6 @@ final class PackageAccess extends ApiAccess {
     }
 
     @Override
-    public void giveUpLease(RaftLockClient client) {
-        client.giveUpLease();
-    }
-
-    @Override
     public long secretOf(DetachedHold hold) {
         return hold.secret();
     }

@@ -305,10 +305,6 @@ public final class RaftLockClient implements AutoCloseable {
         core.shutdown().close();
     }
 
-    void giveUpLease() {
-        core.shutdown().giveUpLease();
-    }
-
     /**
      * Closes the client after its holders have finished. Waiting acquires, and all later ones, fail
      * with {@link IllegalStateException} at once, and candidates resign. Locks that are held stay

@@ -9,7 +9,6 @@ import io.raftlock.client.LockException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
-import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.DurationText;
 
@@ -169,10 +168,7 @@ final class RunCommand implements Callable<Integer> {
             Wanted lock = mode.of(client, name, options());
             nodes.checkEncryption(client);
             return new LockedRun(lock, ttl, conflictCode, control, report)
-                    .run(
-                            command,
-                            isNonblocking ? Duration.ZERO : wait,
-                            () -> ApiAccess.get().giveUpLease(client));
+                    .run(command, isNonblocking ? Duration.ZERO : wait);
         }
     }
 

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.LockGrant;
 import io.raftlock.server.ExitCode;
-import io.raftlock.server.ExitCode;
 import io.raftlock.server.LocalCluster;
 
 import org.junit.jupiter.api.AfterAll;
@@ -77,7 +76,8 @@ class HistoryCommandTest {
     @Test
     void aCommandThatRunHadToStopHasLostItsLock(@TempDir Path other) throws Exception {
         try (RunProcess run =
-                new RunProcess(other, cluster.endpoints()[0], "stopped", "30s", "sleep 600; true")) {
+                new RunProcess(
+                        other, cluster.endpoints()[0], "stopped", "30s", "sleep 600; true")) {
             run.awaitSleeps(1);
             run.watchdog().destroyForcibly();
             assertThat(run.exitCode()).as(run::errors).isEqualTo(ExitCode.LOCK_LOST);

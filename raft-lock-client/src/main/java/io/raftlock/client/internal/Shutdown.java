@@ -117,11 +117,6 @@ public final class Shutdown {
         boolean unused = confirmed.giveUp();
     }
 
-    /** Ends the session as lost. To be called before {@link #close}. */
-    public void giveUpLease() {
-        loop.execute(() -> router.keeper().giveUpLease());
-    }
-
     /** Closes the client within two seconds. Does nothing the second time. */
     public void close() {
         if (!hasBegun.compareAndSet(false, true)) {

@@ -29,16 +29,6 @@ public record LockedRun(
      */
     public int run(List<String> command, @Nullable Duration wait)
             throws IOException, InterruptedException {
-        return run(command, wait, () -> {});
-    }
-
-    /**
-     * Like {@link #run(List, Duration)}.
-     *
-     * @param whenLost run once the command has been stopped for the loss of the lock
-     */
-    public int run(List<String> command, @Nullable Duration wait, Runnable whenLost)
-            throws IOException, InterruptedException {
         control.catchSignals();
         try (Watchdog watchdog = Watchdog.start()) {
             CompletableFuture<Optional<LockGrant>> acquire = acquire(wait);
@@ -55,7 +45,7 @@ public record LockedRun(
                 if (state == JobControl.State.RUNNING) {
                     runningNanos = System.nanoTime();
                     if (acquire.isDone() && acquire.join().filter(this::awaitsRenewal).isEmpty()) {
-                        return run(command, acquire.join(), watchdog, whenLost);
+                        return run(command, acquire.join(), watchdog);
                     }
                 } else if (System.nanoTime() - runningNanos > ttl.toNanos()) {
                     return abandon("it was paused for longer than its TTL");
@@ -66,22 +56,15 @@ public record LockedRun(
         }
     }
 
-    private int run(
-            List<String> command, Optional<LockGrant> grant, Watchdog watchdog, Runnable whenLost)
+    private int run(List<String> command, Optional<LockGrant> grant, Watchdog watchdog)
             throws IOException, InterruptedException {
         if (grant.isEmpty()) {
             listener.notAcquired();
             return conflictCode;
         }
-        if (!grant.get().isHeld()) {
-            return abandon("the lock was lost before it could begin");
-        }
-        Supervisor supervisor = new Supervisor(grant.get(), ttl, watchdog, control, listener);
-        int exitCode = supervisor.run(command);
-        if (supervisor.isLost()) {
-            whenLost.run();
-        }
-        return exitCode;
+        return grant.get().isHeld()
+                ? new Supervisor(grant.get(), ttl, watchdog, control, listener).run(command)
+                : abandon("the lock was lost before it could begin");
     }
 
     private int abandon(String why) {

@@ -2,6 +2,7 @@ package io.raftlock.cli.run;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.calls.HeldGrant;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.PrintableText;
 
@@ -72,12 +73,11 @@ final class Supervisor {
             }
         }
         listener.ended(job.exitCode());
+        if (isLost && grant instanceof HeldGrant held) {
+            // Otherwise the history would show an orderly close.
+            held.giveUpLease();
+        }
         return isLost ? ExitCode.LOCK_LOST : job.exitCode();
-    }
-
-    /** Whether the job was stopped because the lock could not be kept. */
-    boolean isLost() {
-        return isLost;
     }
 
     /** Returns when the job has ended, or has to be killed. */

@@ -52,6 +52,7 @@ class MonitoringTest {
         cluster =
                 LocalCluster.in(folder)
                         .nodes(3)
+                        .withRedisPort()
                         .settings("snapshot: {interval: 1s, margin: 1}", "session: {min-ttl: 1s}")
                         .start();
     }

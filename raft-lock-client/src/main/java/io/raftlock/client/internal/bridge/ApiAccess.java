@@ -10,7 +10,6 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
-import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.UnavailablePolicy;
@@ -59,9 +58,6 @@ public abstract class ApiAccess {
             Executor context);
 
     public abstract DetachedHold detachedHold(String lockName, FencingToken token, long secret);
-
-    /** Ends the client's session as lost, for a holder that has its own, earlier deadline. */
-    public abstract void giveUpLease(RaftLockClient client);
 
     public abstract long secretOf(DetachedHold hold);
 

@@ -71,6 +71,11 @@ public final class HeldGrant implements LockGrant {
         return Duration.ofNanos(hold.leftNanos());
     }
 
+    /** Ends the session as lost, for a holder that stops before the lease has run out. */
+    public void giveUpLease() {
+        calls.giveUpLease();
+    }
+
     /** Like {@link #remaining}, but allocates nothing. */
     public long leftNanos() {
         return hold.peekLeftNanos();

@@ -48,6 +48,10 @@ public final class HoldCalls {
         return hold.lost();
     }
 
+    void giveUpLease() {
+        loop.execute(() -> router.keeper().giveUpLease());
+    }
+
     /** See {@link Loop#requireOffLoop}. */
     void requireOffLoop() {
         loop.requireOffLoop();
