@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The calls that somebody waits for, kept apart from the state that a failure may damage. Every
- * call passes through here, so this is a linked list that needs no hashing. For use by any thread:
- * the links are guarded by this.
+ * The calls whose callers are waiting, kept apart from the state that a failure may corrupt. Every
+ * call is registered here, so a linked list is used to avoid hashing. For use by any thread: the
+ * links are guarded by {@code this}.
  */
 final class AwaitedCalls {
     private @Nullable Entry newest;
@@ -34,7 +34,8 @@ final class AwaitedCalls {
         void fail(Throwable cause) {
             fail.accept(cause);
             if (contains(this)) {
-                // It was settled before, and the failure kept its caller from hearing of that.
+                // The promise was already settled, but the failure kept its caller from being
+                // woken.
                 promise.wakeAgain();
                 remove();
             }

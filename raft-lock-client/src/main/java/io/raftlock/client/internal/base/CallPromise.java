@@ -6,17 +6,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The result of one call. Settled once: by the loop with a value or a failure, or by the caller,
- * who gives up. The first of them decides, so a grant and a timeout never both count.
+ * The result of one call. It is settled once, either by the loop with a value or a failure, or by
+ * the caller giving up. The first attempt wins, so a call is never both granted and timed out.
  */
 public final class CallPromise<T> {
     private final AtomicReference<@Nullable Object> settled = new AtomicReference<>();
     private final Runnable wake;
 
-    /** Set before any other thread has the promise. */
+    /** Set before the promise is shared with other threads. */
     private Runnable afterSettling = () -> {};
 
-    /** The thread that throws the exception also creates it, for its stack trace. */
+    /**
+     * A failure whose exception is created by the throwing thread, so that it has that thread's
+     * stack trace.
+     */
     private record Failure(Supplier<? extends RuntimeException> exception) {}
 
     private record Value<T>(T value) {}
@@ -29,7 +32,7 @@ public final class CallPromise<T> {
         this.wake = wake;
     }
 
-    /** For a caller that blocks in {@link #await}. */
+    /** Creates a promise for a caller that blocks in {@link #await}. */
     public static <T> CallPromise<T> forThisThread(Loop loop) {
         Thread waiter = Thread.currentThread();
         return new CallPromise<>(
@@ -41,7 +44,7 @@ public final class CallPromise<T> {
     }
 
     /**
-     * For a caller that does not block.
+     * Creates a promise for a caller that does not block.
      *
      * @param wake runs on the thread that settles the promise, and must not block
      */
@@ -57,7 +60,7 @@ public final class CallPromise<T> {
         return settle(new Failure(exception));
     }
 
-    /** Gives up the call; false if it was settled before. */
+    /** Gives up the call. Returns false if it was already settled. */
     public boolean giveUp() {
         boolean first = settled.compareAndSet(null, GivenUp.GIVEN_UP);
         if (first) {
@@ -66,7 +69,7 @@ public final class CallPromise<T> {
         return first;
     }
 
-    /** Sets what runs once the caller has been woken, or has given up. */
+    /** Sets the task that runs once the caller has been woken, or has given up. */
     void afterSettling(Runnable task) {
         afterSettling = task;
     }

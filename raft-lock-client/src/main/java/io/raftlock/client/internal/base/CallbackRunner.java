@@ -29,7 +29,7 @@ final class CallbackRunner implements Runnable {
     enum State {
         /** It will take the next callback soon. */
         SERVING,
-        /** Its callback waits for something, maybe for a callback behind it. */
+        /** Its callback is blocked, possibly on a callback that is queued behind it. */
         BLOCKED,
         COMPUTING
     }
@@ -64,7 +64,7 @@ final class CallbackRunner implements Runnable {
         }
     }
 
-    /** Whether its callback waits for another thread or for a time. */
+    /** Whether its callback is sleeping or waiting for another thread. */
     boolean isWaiting() {
         Thread runner = thread;
         if (running == null || runner == null) {
@@ -95,7 +95,9 @@ final class CallbackRunner implements Runnable {
         return isLong ? State.COMPUTING : State.SERVING;
     }
 
-    /** As when it reads from a socket: Java reports such a thread as runnable. */
+    /**
+     * Whether the thread is in a native call such as a socket read, which Java reports as runnable.
+     */
     private boolean isInSystemCall() {
         Thread runner = thread;
         StackTraceElement[] stack =

@@ -32,12 +32,10 @@ public final class CallbackThreads implements Executor {
 
     private static final long OUT_OF_THREADS_MILLIS = 100;
 
-    /** More threads would not finish callbacks that compute any sooner. */
+    /** The limit on runners for CPU-bound callbacks, which more threads would not speed up. */
     private static final int MAX_COMPUTING = 1_000;
 
-    /**
-     * A timer thread of its own: user code can run on the one that the JDK shares, and block it.
-     */
+    /** A dedicated timer thread, because user code can run on the JDK's shared one and block it. */
     private final ScheduledThreadPoolExecutor timer;
 
     private final ThreadPoolExecutor pool;
@@ -53,7 +51,7 @@ public final class CallbackThreads implements Executor {
     private volatile @Nullable CallbackRunner newest;
 
     /**
-     * Set until the next check: asking the system for a thread for each callback would take long.
+     * Set until the next check, because trying to start a thread for every callback would be slow.
      */
     private volatile boolean isOutOfThreads;
 
@@ -62,7 +60,8 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * @param spare runs a task for which no thread can be started, and returns whether it does
+     * @param spare runs a task for which no thread can be started, and returns whether it accepted
+     *     the task
      */
     CallbackThreads(ThreadFactory factory, Predicate<Runnable> spare) {
         this.spare = spare;
@@ -93,7 +92,7 @@ public final class CallbackThreads implements Executor {
         waiting.addAll(tasks);
         serveWaiting();
         if (tasks.size() > 1) {
-            // The first may block, and no later task need come to notice it.
+            // The first task may block, and there may be no later task to trigger a check.
             scheduleCheck(isCheckDue, CHECK_MILLIS);
         }
     }
@@ -180,8 +179,8 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Serves callbacks that were left waiting for lack of memory or threads, or because they came
-     * after a runner's last look at the queue and found it still serving.
+     * Runs callbacks that were stranded for lack of memory or threads, or because they arrived
+     * between a runner's last poll of the queue and its exit.
      */
     void resume() {
         if (!waiting.isEmpty() && serving.isEmpty()) {

@@ -22,12 +22,12 @@ public final class Callbacks {
     private final Loop loop;
     private final CallbackThreads ownThreads;
     private final CallbackThreads eventThreads;
-    private final @Nullable Executor usersExecutor;
+    private final @Nullable Executor userExecutor;
 
-    /** What the loop has yet to hand over. Owned by the loop. */
+    /** The callbacks that the loop has yet to dispatch. Owned by the loop. */
     private List<Guarded> gathered = new ArrayList<>();
 
-    public Callbacks(Loop loop, String threadName, @Nullable Executor usersExecutor) {
+    public Callbacks(Loop loop, String threadName, @Nullable Executor userExecutor) {
         this.loop = loop;
         ownThreads =
                 new CallbackThreads(
@@ -37,11 +37,11 @@ public final class Callbacks {
                 new CallbackThreads(
                         task -> ClientThreads.daemon(threadName + "-event", task),
                         LossWatcher.SHARED::runOnSpareThread);
-        this.usersExecutor = usersExecutor;
+        this.userExecutor = userExecutor;
     }
 
-    public void run(Runnable usersCode) {
-        Guarded guarded = new Guarded(usersCode, ownThreads);
+    public void run(Runnable userCode) {
+        Guarded guarded = new Guarded(userCode, ownThreads);
         if (loop.inLoop()) {
             handOverLater(guarded);
         } else {
@@ -50,13 +50,13 @@ public final class Callbacks {
     }
 
     /** Runs a listener of the session or of an election, ahead of other callbacks. */
-    public void runEvent(Runnable usersCode) {
-        handOver(new Guarded(usersCode, eventThreads));
+    public void runEvent(Runnable userCode) {
+        handOver(new Guarded(userCode, eventThreads));
     }
 
     /**
-     * Hands over after the loop has read all input. Answers arrive together: handed over one by
-     * one, each would wake a thread.
+     * Defers dispatch until the loop has read all input. Responses arrive in batches, and
+     * dispatching their callbacks one by one would wake a thread for each.
      */
     private void handOverLater(Guarded guarded) {
         gathered.add(guarded);
@@ -69,12 +69,15 @@ public final class Callbacks {
         }
     }
 
-    /** Hands over what the loop has gathered. Can be repeated if it throws. Loop thread. */
+    /**
+     * Dispatches the callbacks that the loop has collected. Can be retried if it throws. Loop
+     * thread.
+     */
     public void handOverGathered() {
         if (gathered.isEmpty()) {
             return;
         }
-        if (usersExecutor == null) {
+        if (userExecutor == null) {
             ownThreads.executeAll(gathered);
         } else {
             gathered.forEach(this::handOver);
@@ -82,14 +85,14 @@ public final class Callbacks {
         gathered = new ArrayList<>();
     }
 
-    /** Serves callbacks that were left waiting for lack of memory or threads. */
+    /** Runs callbacks that were stranded for lack of memory or threads. */
     public void resume() {
         eventThreads.resume();
         ownThreads.resume();
     }
 
     private void handOver(Guarded guarded) {
-        if (usersExecutor != null && ClientThreads.isCurrent()) {
+        if (userExecutor != null && ClientThreads.isCurrent()) {
             // The executor is application code too, and may block when it is full.
             guarded.threads.execute(() -> submit(guarded));
         } else {
@@ -98,7 +101,7 @@ public final class Callbacks {
     }
 
     private void submit(Guarded guarded) {
-        Executor executor = usersExecutor == null ? guarded.threads : usersExecutor;
+        Executor executor = userExecutor == null ? guarded.threads : userExecutor;
         try {
             executor.execute(guarded);
             if (executor instanceof ExecutorService service && service.isShutdown()) {
@@ -116,21 +119,21 @@ public final class Callbacks {
     }
 
     /**
-     * Runs once, although an executor may throw, for example because it has no thread, and still
-     * run the task. Never runs on the loop, on which all holds depend: some executors run tasks on
-     * the calling thread when they are full.
+     * A callback that runs at most once, and never on the loop, on which all holds depend. Both
+     * need a guard: an executor may throw, for example for lack of a thread, and still run the
+     * task, and some executors run tasks on the calling thread when they are saturated.
      */
     private final class Guarded implements Runnable {
-        private final Runnable usersCode;
+        private final Runnable userCode;
 
         /** Where it runs if not on the user's executor. */
         private final CallbackThreads threads;
 
         private final AtomicBoolean started = new AtomicBoolean();
 
-        Guarded(Runnable usersCode, CallbackThreads threads) {
+        Guarded(Runnable userCode, CallbackThreads threads) {
             this.threads = threads;
-            this.usersCode = usersCode;
+            this.userCode = userCode;
         }
 
         @Override
@@ -143,7 +146,7 @@ public final class Callbacks {
                 return;
             }
             try {
-                usersCode.run();
+                userCode.run();
             } catch (Throwable thrown) {
                 // Throwable, because some languages throw checked exceptions without declaring
                 // them.
@@ -152,7 +155,7 @@ public final class Callbacks {
         }
     }
 
-    /** The client is closed: its own threads end as soon as they are idle. */
+    /** Lets the client's own threads end as soon as they are idle. */
     public void shutDown() {
         ownThreads.shutDown();
         eventThreads.shutDown();

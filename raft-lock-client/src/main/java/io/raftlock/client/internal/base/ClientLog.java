@@ -41,7 +41,7 @@ public final class ClientLog {
                 });
     }
 
-    /** Waits at most that long for the lines so far to be written. */
+    /** Waits up to the given time for the queued lines to be written. */
     public static void flush(long nanos) {
         LINES.flush(nanos);
     }

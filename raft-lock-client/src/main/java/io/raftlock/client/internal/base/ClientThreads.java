@@ -5,8 +5,8 @@ import java.security.PrivilegedAction;
 
 /**
  * Creates the client's threads, all of them daemons. A thread may outlive the code that first
- * needed it, such as a request or an application that a server unloads. So it keeps no reference to
- * it: no thread-locals, class loader, protection domains or thread group.
+ * needed it, such as a request or an application that a server unloads. It therefore keeps no
+ * reference to that code: no thread-locals, class loader, protection domains or thread group.
  */
 public final class ClientThreads {
     private ClientThreads() {}
@@ -30,8 +30,8 @@ public final class ClientThreads {
     }
 
     /**
-     * Without the privileged action, the thread would keep the protection domains of all classes on
-     * its creator's stack.
+     * Creates a daemon thread that is isolated from its creator. Without the privileged action, the
+     * thread would retain the protection domains of all classes on the creator's stack.
      */
     @SuppressWarnings({
         "removal", // there is no other way in Java 17

@@ -29,7 +29,9 @@ public final class Diagnostics {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Makes the call: later if this is a thread of the client, and otherwise at once. */
+    /**
+     * Queues the call if the current thread belongs to the client, and otherwise runs it directly.
+     */
     public void run(Runnable call) {
         if (ClientThreads.isCurrent()) {
             enqueue(call);
@@ -46,12 +48,12 @@ public final class Diagnostics {
         }
     }
 
-    /** Returns how many calls were dropped since this was last asked. */
+    /** Returns the number of dropped calls, and resets it. */
     long takeDropped() {
         return dropped.getAndSet(0);
     }
 
-    /** Waits for the calls so far, until the time is up or the thread is interrupted. */
+    /** Waits for the queued calls, until the time is up or the thread is interrupted. */
     void flush(long nanos) {
         if (thread.getPoolSize() == 0) {
             return;

@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Checks, converts and formats the times that callers pass. */
+/** Checks, converts and formats the durations that callers pass. */
 public final class Durations {
     private static final Duration LONGEST_HOLD = Duration.ofMillis(ProtocolLimits.MAX_HOLD_MILLIS);
 
-    /** Longer waits are cut to this, so that deadlines can be compared by subtraction. */
+    /** Longer waits are capped at this, so that deadlines can be compared by subtraction. */
     private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
 
     private Durations() {}
 
-    /** Returns the duration in nanoseconds, or the nearest that a long can hold. */
+    /** Returns the duration in nanoseconds, saturating on overflow. */
     public static long nanos(Duration duration) {
         return TimeUnit.NANOSECONDS.convert(duration);
     }
@@ -27,9 +27,9 @@ public final class Durations {
     }
 
     /**
-     * Returns the duration.
+     * Checks that the duration is positive, and returns it.
      *
-     * @param what names it in the exception
+     * @param what the duration's name in the exception message
      * @throws IllegalArgumentException if it is zero or negative
      */
     public static Duration requirePositive(Duration duration, String what) {
@@ -42,7 +42,7 @@ public final class Durations {
     }
 
     /**
-     * Converts the time that a hold may last, rounded up.
+     * Converts a hold time to milliseconds, rounding up.
      *
      * @param what names the time in the exception
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years

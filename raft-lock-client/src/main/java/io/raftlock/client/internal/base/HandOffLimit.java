@@ -29,7 +29,10 @@ public record HandOffLimit(int maxTurns, Duration maxTime) {
         return maxTurns > 0;
     }
 
-    /** Whether one more hand-off may follow those since another client began to wait. */
+    /**
+     * Whether another hand-off is allowed, given the turns and the time since another client began
+     * to wait.
+     */
     public boolean allows(int turns, long waitedNanos) {
         return turns < maxTurns && waitedNanos < Durations.nanos(maxTime);
     }

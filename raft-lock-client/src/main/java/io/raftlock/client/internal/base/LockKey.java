@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a thread can hold once: a name and how it is held. The read lock and the write lock of a
- * name are two, so that a thread can hold both.
+ * Identifies a lock that a thread can hold, by its name and mode. The read lock and the write lock
+ * of a name have different keys, so that a thread can hold both.
  *
- * @param others names of locks that are held together with that one
+ * @param others the names of the other locks in a lock set
  */
 public record LockKey(LockName name, LockMode mode, List<LockName> others) {
     public LockKey(LockName name, LockMode mode) {
@@ -21,7 +21,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
     }
 
     /**
-     * Returns the key of locks that are held together, whatever their order.
+     * Returns the key of a lock set, which does not depend on the order of the names.
      *
      * @throws IllegalArgumentException if there is none, or there are too many
      */
@@ -36,7 +36,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
         return new LockKey(all.get(0), LockMode.MUTEX, all.subList(1, all.size()));
     }
 
-    /** Whether it is one lock that has one holder. */
+    /** Whether this is a mutex and not a lock set. */
     public boolean isSingleMutex() {
         return mode.equals(LockMode.MUTEX) && others.isEmpty();
     }
@@ -66,7 +66,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
                         .collect(Collectors.joining(", "));
     }
 
-    /** As in messages to users. */
+    /** Returns the label that is used in messages to users. */
     @Override
     public String toString() {
         return labelOf(name, others);

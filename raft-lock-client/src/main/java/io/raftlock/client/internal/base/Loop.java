@@ -3,8 +3,8 @@ package io.raftlock.client.internal.base;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The one thread that owns a client's state, its monotonic clock, and how other threads wait for
- * it. Tests use a simulated one.
+ * The event loop: the one thread that owns a client's state. Also provides the monotonic clock, and
+ * the means for other threads to wait. Tests use a simulated loop.
  */
 public interface Loop {
 
@@ -41,7 +41,7 @@ public interface Loop {
         }
     }
 
-    /** Ends the thread's present or next {@link #park}. Any thread. */
+    /** Ends the thread's current or next {@link #park}. Any thread. */
     default void unpark(Thread thread) {
         LockSupport.unpark(thread);
     }
@@ -64,13 +64,14 @@ public interface Loop {
         }
     }
 
-    /** Has another thread check something until {@link #unwatch}. Any thread. */
+    /** Has a watcher thread check the watch periodically until {@link #unwatch}. Any thread. */
     default void watch(LossWatcher.Watch watch) {}
 
     default void unwatch(LossWatcher.Watch watch) {}
 
     /**
-     * Replaces the loop's thread if it has died. Its tasks and timers are lost. For a watch.
+     * Replaces the loop's thread if it has died. Its tasks and timers are lost. Called from a
+     * watch.
      *
      * @param died runs before any task can reach the new thread
      */

@@ -19,7 +19,10 @@ public final class LossWatcher {
     /** The watcher of all clients in this process. */
     static final LossWatcher SHARED = new LossWatcher("raft-lock-watcher");
 
-    /** On a full heap, each allocation waits for a collection. These watches wait for none. */
+    /**
+     * The watcher for watches that never allocate. They have their own thread because, on a full
+     * heap, each allocation waits for a garbage collection.
+     */
     private static final LossWatcher URGENT = new LossWatcher("raft-lock-interrupter");
 
     /** The longest time between two checks. */
@@ -27,12 +30,15 @@ public final class LossWatcher {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Something that is checked again and again. */
+    /** A periodic check. */
     public interface Watch {
-        /** Returns the nanoseconds until the next check at the latest. Is repeated if it throws. */
+        /**
+         * Runs the check, and returns the maximum delay until the next one, in nanoseconds. It is
+         * retried if it throws.
+         */
         long check();
 
-        /** Whether it must be on time, and allocates nothing. */
+        /** Whether the check must run on time. An urgent check must not allocate. */
         default boolean isUrgent() {
             return false;
         }
@@ -99,7 +105,9 @@ public final class LossWatcher {
         }
     }
 
-    /** Runs the task on a thread that was started in advance; false if that one is busy. */
+    /**
+     * Runs the task on the prestarted spare thread. Returns false if that thread is unavailable.
+     */
     boolean runOnSpareThread(Runnable task) {
         Executor executor = spare;
         if (executor == null) {

@@ -12,33 +12,36 @@ import java.util.function.IntConsumer;
 
 /** The values of a set of acquire options. They are only changed in {@link #with}, on a copy. */
 public final class OptionValues implements Cloneable {
-    /** The shortest hold, or 0. */
+    /** The minimum hold time, or 0. */
     public long minHoldMillis;
 
-    /** The longest hold, or 0 for no limit. */
+    /** The time limit of the hold, or 0 for none. */
     public long maxHoldMillis;
 
     public String metadata = "";
 
-    /** What else the cluster is asked for. */
+    /** Additional terms to send with the acquire. */
     public ExtraTerms extras = ExtraTerms.NONE;
 
-    /** Receives the place in the queue. */
+    /** Receives the position in the queue. */
     public @Nullable IntConsumer onProgress;
 
     /** Number of a named owner, or 0. */
     public long owner;
 
-    /** Null for that of the client. */
+    /** The cache time, or null for the client's default. */
     public @Nullable Duration cacheFor;
 
-    /** Null for that of the client. */
+    /** The hand-off limit, or null for the client's default. */
     public @Nullable HandOffLimit handOff;
 
-    /** Whether nobody expects the wait to end: it is neither timed nor warned of. */
+    /**
+     * Whether the wait is expected to last indefinitely, so that it is neither measured nor logged
+     * as a long wait.
+     */
     public boolean isPatient;
 
-    /** Null for that of the client. */
+    /** Whether the release is asynchronous, or null for the client's default. */
     public @Nullable Boolean asyncRelease;
 
     public boolean replacesMinHold;
@@ -55,7 +58,7 @@ public final class OptionValues implements Cloneable {
         }
     }
 
-    /** Returns what the cluster is asked for. */
+    /** Returns the lock request to send to the cluster. */
     public LockRequest request(LockKey lock, long ownerNumber) {
         return new LockRequest(
                 lock.name(),
@@ -66,7 +69,10 @@ public final class OptionValues implements Cloneable {
                 AcquireTerms.of(minHoldMillis, lock.others(), false));
     }
 
-    /** Whether the cluster need not know when such a hold begins and ends. */
+    /**
+     * Whether these options allow caching, which hides from the cluster when each hold begins and
+     * ends.
+     */
     public boolean isCacheable() {
         return minHoldMillis == 0
                 && maxHoldMillis == 0

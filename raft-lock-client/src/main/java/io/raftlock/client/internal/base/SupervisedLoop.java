@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 public final class SupervisedLoop implements Loop {
     private static final ClientLog LOG = new ClientLog(SupervisedLoop.class);
 
-    /** A class that fails to initialize on a full heap is unusable for good, so restarts wait. */
+    /**
+     * The free memory that a restart requires, because a class that fails to initialize on a full
+     * heap stays unusable.
+     */
     private static final int HEADROOM_BYTES = 256 * 1024;
 
     private final Loop loop;
@@ -37,7 +40,7 @@ public final class SupervisedLoop implements Loop {
     public final class Generation {
         private volatile @Nullable Throwable failure;
 
-        /** Returns what ended it, or null. */
+        /** Returns the failure that ended this generation, or null. */
         public @Nullable Throwable failure() {
             return failure;
         }
@@ -57,7 +60,7 @@ public final class SupervisedLoop implements Loop {
             }
         }
 
-        /** Ends this generation, and has the client restarted. Never throws. */
+        /** Ends this generation, and schedules a restart of the client. Never throws. */
         public void fail(Throwable cause) {
             end(cause);
             try {
@@ -94,7 +97,7 @@ public final class SupervisedLoop implements Loop {
     /**
      * Starts the supervision.
      *
-     * @param restartClient replaces the client's state, on the loop; is repeated if it throws
+     * @param restartClient replaces the client's state, on the loop; retried if it throws
      */
     public void start(Runnable restartClient) {
         restart = restartClient;
@@ -127,7 +130,7 @@ public final class SupervisedLoop implements Loop {
         }
     }
 
-    /** The task is dropped if the client has failed and cannot restart yet. */
+    /** Runs the task on the loop, or drops it if the client has failed and cannot restart yet. */
     @Override
     public void execute(Runnable task) {
         loop.execute(
@@ -165,30 +168,30 @@ public final class SupervisedLoop implements Loop {
             // Calls from now on, such as those of woken callers, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaited.all();
             current = new Generation();
-            Throwable obstacle = tryRestart(cause);
+            Throwable restartFailure = tryRestart(cause);
             calls.forEach(call -> call.fail(cause));
-            report(cause, obstacle);
+            report(cause, restartFailure);
         } catch (Throwable again) {
             current.end(cause);
         }
     }
 
-    /** Returns what kept the client from restarting, or null. */
+    /** Tries to restart the client. Returns the failure, or null on success. */
     private @Nullable Throwable tryRestart(Throwable cause) {
         try {
             restart.run();
             return null;
-        } catch (Throwable obstacle) {
+        } catch (Throwable restartFailure) {
             current.end(cause);
-            return obstacle;
+            return restartFailure;
         }
     }
 
-    private void report(Throwable cause, @Nullable Throwable obstacle) {
+    private void report(Throwable cause, @Nullable Throwable restartFailure) {
         if (isShutDown && cause instanceof RejectedExecutionException) {
             return;
         }
-        if (obstacle == null) {
+        if (restartFailure == null) {
             LOG.warn(
                     "the client failed internally and has restarted; its locks are lost, and become free when its session expires",
                     cause);
@@ -196,9 +199,9 @@ public final class SupervisedLoop implements Loop {
             LOG.warn(
                     "the client failed internally ({}) and cannot restart; its locks are lost and its calls fail. If this persists, restart the application",
                     cause.toString(),
-                    obstacle);
+                    restartFailure);
         }
-        isStuck = obstacle != null;
+        isStuck = restartFailure != null;
     }
 
     @Override

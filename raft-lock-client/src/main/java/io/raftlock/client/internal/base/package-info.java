@@ -1,6 +1,6 @@
 /**
  * The loop that owns a client's state, the threads that run user code, and values that the API
- * itself uses. Knows no type of the API.
+ * itself uses. Does not depend on the API.
  */
 @NullMarked
 package io.raftlock.client.internal.base;

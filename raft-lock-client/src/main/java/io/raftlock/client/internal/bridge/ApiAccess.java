@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * The members of the API's package that are not public. That package provides them before it builds
- * the first client.
+ * Access to the non-public members of the API package, which installs an implementation before it
+ * builds the first client.
  */
 public abstract class ApiAccess {
     private static volatile @Nullable ApiAccess installed;

@@ -7,7 +7,7 @@ import io.raftlock.client.internal.link.Endpoints;
 
 import java.time.Duration;
 
-/** What all parts of one client share. */
+/** The settings and services that all components of a client share. */
 public record ClientContext(
         ClientSettings settings,
         Platform platform,
@@ -21,7 +21,7 @@ public record ClientContext(
         return Durations.deadline(loop(), Durations.nanos(settings.requestTimeout()));
     }
 
-    /** Returns the exception of a request that has timed out. */
+    /** Returns the exception for a request that has timed out. */
     public RuntimeException unavailable() {
         return unavailable(settings.requestTimeout());
     }

@@ -4,8 +4,8 @@ import io.raftlock.client.LossReason;
 import io.raftlock.protocol.LockRequest;
 
 /**
- * Counts and times what a client does with locks; here, not at all. Any thread may call it, so it
- * must not block.
+ * Records a client's metrics; by default, does nothing. Any thread may call it, so it must not
+ * block.
  */
 public interface ClientMetrics {
     ClientMetrics NONE = new ClientMetrics() {};
@@ -21,22 +21,22 @@ public interface ClientMetrics {
         FAILED
     }
 
-    /** A caller begins to wait. */
+    /** Records the start of a wait. */
     default void waiting() {}
 
-    /** It no longer waits. */
+    /** Records the end of a wait, whatever its outcome. */
     default void acquired(LockRequest lock, Outcome outcome, long nanos) {}
 
-    /** The number of locks that are held changes by that much. */
+    /** Adjusts the number of held locks. */
     default void held(int change) {}
 
-    /** The number of locks that stay with the client unused changes by that much. */
+    /** Adjusts the number of idle cached locks. */
     default void cached(int change) {}
 
-    /** An acquire needed no message. */
+    /** Records an acquire that was served from the cache. */
     default void cacheHit(LockRequest lock) {}
 
-    /** A hold has ended. */
+    /** Records the duration of a hold that has ended. */
     default void heldFor(LockRequest lock, long nanos) {}
 
     default void lost(LockRequest lock, LossReason reason) {}

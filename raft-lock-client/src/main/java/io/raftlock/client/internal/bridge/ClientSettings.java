@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * What a client was built with.
+ * The settings from a client's builder.
  *
  * @param clientName empty if there is none
- * @param metrics returns the metrics of a client with that name
+ * @param metrics creates the metrics, given the client's name
  */
 public record ClientSettings(
         List<Address> endpoints,

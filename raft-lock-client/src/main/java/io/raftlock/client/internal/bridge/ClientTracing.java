@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Adds waits for locks to the application's traces; by default, does nothing. Implementations run
- * application code, so the loop must never call them. They do not throw what that code throws.
+ * application code, so the loop must never call them. They do not propagate that code's exceptions.
  */
 public interface ClientTracing {
     ClientTracing NONE = new ClientTracing() {};
@@ -29,7 +29,8 @@ public interface ClientTracing {
     /**
      * Captures the trace context of the current thread.
      *
-     * @return runs each task in that context, directly on the thread that submits it
+     * @return an executor that runs each task in that context, directly on the thread that submits
+     *     it
      */
     default Executor captureContext() {
         return Runnable::run;

@@ -62,9 +62,12 @@ public final class Descriptions {
                 party.isCached());
     }
 
-    /** Returns the time between, or empty if the known time is 0. */
-    private static Optional<Duration> between(long fromMillis, long toMillis, long known) {
-        return known == 0
+    /**
+     * Returns the duration between two times, or empty if the reported one is 0, which means
+     * absent.
+     */
+    private static Optional<Duration> between(long fromMillis, long toMillis, long reportedMillis) {
+        return reportedMillis == 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(0, toMillis - fromMillis)));
     }
@@ -84,7 +87,7 @@ public final class Descriptions {
         if (held.contains(token)) {
             return TokenStatus.CURRENT;
         }
-        // Of several holders, the newest may have released first.
+        // With several holders, the newest may have released first.
         boolean isShared = lock.permits() > 1 || lock.holderCount() > 1;
         boolean hasEnded =
                 held.isEmpty()

@@ -19,14 +19,14 @@ import io.raftlock.protocol.Response;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 
-/** The exceptions that callers get, with their texts. */
+/** Creates the exceptions that the client throws to callers. */
 public final class Errors {
     private Errors() {}
 
     /**
      * Describes a loss.
      *
-     * @param explanation of the cluster, or empty
+     * @param explanation the cluster's explanation, or empty
      */
     public static String of(LossReason reason, String explanation) {
         return explanation.isEmpty() ? reason.toString() : reason + ": " + explanation;
@@ -71,7 +71,7 @@ public final class Errors {
                             .formatted(mode.permits(), lock.name(), refused.message()));
         }
         if (code == ErrorCode.UNSUPPORTED_VERSION && mode.permits() > mode.limit()) {
-            // An old cluster cannot judge the request, so the declared number decides.
+            // An old cluster cannot validate the request, so the declared number decides.
             return impossiblePermits(lock.name(), mode.limit(), mode.permits());
         }
         return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
@@ -112,7 +112,10 @@ public final class Errors {
                 : "";
     }
 
-    /** For a thread that wants a lock that it holds alone or in another set. */
+    /**
+     * Returns the exception for a thread that already holds a requested lock, alone or in another
+     * set.
+     */
     public static LockRefusedException overlap(LockName name, LockKey held, LockKey wanted) {
         return ApiAccess.get()
                 .refused(
@@ -136,13 +139,16 @@ public final class Errors {
                 "this grant of the lock \"%s\" has been released".formatted(name));
     }
 
-    /** For a call that failed inside the client; whatever it acquired has been given back. */
+    /**
+     * Returns the exception for a call that failed inside the client. Anything it acquired has been
+     * released.
+     */
     public static IllegalStateException internalError(Throwable cause) {
         return new IllegalStateException(
                 "an internal error of the client ended this call: " + cause, cause);
     }
 
-    /** For a call that was sent before the client failed. */
+    /** Returns the exception for a call that was sent before the client failed. */
     public static OutcomeUnknownException failedAfterSending(Throwable cause) {
         OutcomeUnknownException thrown =
                 ApiAccess.get()

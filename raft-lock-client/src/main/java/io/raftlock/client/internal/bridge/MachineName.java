@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The name of this machine or, without one, an address. Does not ask a name service: where the
- * machine's own name does not resolve, that takes half a minute.
+ * Finds this machine's host name, or else one of its addresses. Avoids DNS, because a lookup takes
+ * half a minute if the machine's own name does not resolve.
  */
 final class MachineName {
     private static final Path LINUX_HOSTNAME = Path.of("/proc/sys/kernel/hostname");

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The meters of a client in a registry of the program. No other class loads those of Micrometer,
- * which need not be there. Any thread.
+ * A client's meters in the application's registry. Micrometer is optional, so no other class may
+ * load its meter types. For use by any thread.
  */
 public final class MicrometerMetrics implements ClientMetrics {
     private static final ClientLog LOG = new ClientLog(MicrometerMetrics.class);
@@ -65,7 +65,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     /** Adds the meters of a client to the registry, which must not refuse them. */
     public static ClientMetrics create(
             MeterRegistry registry, Function<? super String, String> lockTag, String clientName) {
-        // Clients with one name would share meters, and the first to close would remove them.
+        // Clients with the same name would share meters, and the first to close would remove them.
         synchronized (MicrometerMetrics.class) {
             String client = clientName;
             for (int number = 2; isUsed(registry, client); number++) {
@@ -204,7 +204,7 @@ public final class MicrometerMetrics implements ClientMetrics {
         updates.run(() -> updateNow(lock, change));
     }
 
-    /** Whatever the application's code throws, its locks must work. */
+    /** Applies an update. Locks must keep working whatever the application's code throws. */
     private void updateNow(LockRequest lock, Consumer<LockMeters> change) {
         try {
             String tag = lockTag.apply(LockKey.labelOf(lock.name(), lock.terms().others()));

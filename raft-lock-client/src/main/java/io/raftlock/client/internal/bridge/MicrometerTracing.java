@@ -39,7 +39,8 @@ public final class MicrometerTracing implements ClientTracing {
 
     @Override
     public Span startWait(LockRequest lock) {
-        // As with the meters: the hold that passes a latch is not a lock of the application.
+        // As in the metrics, the internal hold that is used to await a latch does not count as a
+        // lock.
         if (lock.mode().kind() == LockMode.Kind.LATCH) {
             return Span.NONE;
         }

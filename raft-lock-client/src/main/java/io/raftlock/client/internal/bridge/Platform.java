@@ -20,14 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything through which a client meets time, chance, threads and the network. A simulation
- * replaces it.
+ * A client's only access to time, randomness, threads and the network. The simulation replaces it.
  *
  * @param background runs short tasks of the client that may block
  * @param random for pauses and the order of endpoints; any thread may use it
  * @param secrets for the secrets of sessions and detached holds; any thread may use it
  * @param threadName the prefix of the names of the client's threads
- * @param host of this process, as others are to see it
+ * @param host the host name that this process reports to the cluster
  * @param releaseResources runs when the client is closed
  */
 public record Platform(

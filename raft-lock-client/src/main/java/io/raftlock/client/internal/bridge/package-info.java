@@ -1,6 +1,6 @@
 /**
- * Between the API and the rest: settings and the platform come in; exceptions, descriptions and
- * metrics go out.
+ * Connects the API to the implementation: settings and the platform come in; exceptions,
+ * descriptions and metrics go out.
  */
 @NullMarked
 package io.raftlock.client.internal.bridge;

@@ -9,8 +9,8 @@ public record Address(String host, int port) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Parses addresses as people write them: blanks around them are ignored, and one text may
-     * contain several, separated by commas.
+     * Parses configured addresses. Surrounding whitespace is ignored, and one string may contain
+     * several addresses, separated by commas.
      *
      * @throws IllegalArgumentException if one of them is not an address
      */
@@ -33,8 +33,8 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Parses an address that a node has named. That of a broken node may be anything, and addresses
-     * appear in logs.
+     * Parses an address reported by a node. Rejects whitespace and control characters, because a
+     * faulty node may send anything and addresses appear in logs.
      */
     static Optional<Address> parseNamed(String text) {
         boolean isPrintable =

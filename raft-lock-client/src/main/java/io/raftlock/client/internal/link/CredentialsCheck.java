@@ -23,7 +23,7 @@ final class CredentialsCheck {
         this.login = login;
     }
 
-    /** Asks the leader, if the client has shown it credentials. */
+    /** Checks with the leader, if the client has presented credentials. */
     void ask(NodeConnection leader) {
         if (login != null || leader.showsCertificate()) {
             leader.send(IgnoredCredentials.QUESTION, (answer, sentNanos) -> answered(answer));

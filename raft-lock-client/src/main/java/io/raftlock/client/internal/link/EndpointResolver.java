@@ -19,27 +19,29 @@ import java.util.function.Consumer;
  * them. Owned by the loop. Look-ups run on other threads: a name service that does not answer must
  * stop neither the loop nor the look-up of other names.
  *
- * <p>Java caches the addresses of a name for 30 s, in which a node that has moved is not found.
- * That is a setting of the whole program and not for a library to change. But the cache
- * distinguishes upper and lower case and name services do not, so each look-up of a name spells it
- * differently.
+ * <p>Java caches the addresses of a name for 30 s, during which a node that has moved is not found.
+ * The setting is JVM-wide, so a library must not change it. But the cache is case-sensitive and DNS
+ * is not, so each look-up varies the case of the name.
  *
- * <p>Netty's own resolver would be one more library for every program.
+ * <p>Netty's own resolver would add a dependency to every application.
  */
 final class EndpointResolver {
     /** More than the nodes that a client knows at a time. */
     private static final int MAX_NAMES = 64;
 
-    /** At least as many as there are look-ups in the time for which Java caches an answer. */
+    /**
+     * The number of case variants, which must cover all look-ups within the lifetime of an entry in
+     * Java's cache.
+     */
     private static final int SPELLINGS = 64;
 
     /** If the name service takes longer, its previous answer is used. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** How long an answer may be used again: the address may belong to somebody else later. */
+    /** How long a result may be reused. The address may later be reassigned to another host. */
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** An address that was tried this recently comes after the others of its name. */
+    /** An address that was tried this recently is ordered after the name's other addresses. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Loop loop;
@@ -71,7 +73,7 @@ final class EndpointResolver {
         names.computeIfAbsent(host, Name::new).resolve(callback);
     }
 
-    /** The client is connecting to this address: if that fails, the others come first. */
+    /** Records a connection attempt, so that the other addresses are tried first if it fails. */
     void connecting(InetAddress address) {
         triedNanos.put(address, loop.nanoTime());
     }
@@ -122,13 +124,16 @@ final class EndpointResolver {
     private final class Name {
         private final String name;
 
-        /** Callers that wait for the look-up under way; there is never more than one for a name. */
+        /**
+         * The callers that wait for the look-up in progress. Each name has at most one look-up at a
+         * time.
+         */
         private final List<Consumer<List<InetAddress>>> waiting = new ArrayList<>();
 
         private List<InetAddress> cached = List.of();
         private long cachedNanos;
         private int lookups;
-        private boolean isAsking;
+        private boolean isLookingUp;
 
         Name(String name) {
             this.name = name;
@@ -136,15 +141,15 @@ final class EndpointResolver {
 
         void resolve(Consumer<List<InetAddress>> callback) {
             waiting.add(callback);
-            if (!isAsking) {
-                ask();
+            if (!isLookingUp) {
+                startLookUp();
             }
             if (!cached.isEmpty()) {
                 Loop.Timer unused = loop.schedule(() -> useCached(callback), SLOW_NANOS);
             }
         }
 
-        private void ask() {
+        private void startLookUp() {
             String spelling = spell(name, lookups);
             lookups = (lookups + 1) % SPELLINGS;
             try {
@@ -153,7 +158,7 @@ final class EndpointResolver {
                             List<InetAddress> found = lookUp(name, spelling);
                             onLoop(() -> answered(found));
                         });
-                isAsking = true;
+                isLookingUp = true;
             } catch (RejectedExecutionException closed) {
                 waiting.clear();
             }
@@ -169,7 +174,7 @@ final class EndpointResolver {
         }
 
         private void answered(List<InetAddress> found) {
-            isAsking = false;
+            isLookingUp = false;
             cached = found;
             cachedNanos = loop.nanoTime();
             List<Consumer<List<InetAddress>>> callbacks = List.copyOf(waiting);

@@ -13,19 +13,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a client knows: those configured, and those learnt from other nodes. Owned by the
+ * The nodes that a client knows: those configured, and those learned from other nodes. Owned by the
  * loop; any thread may read {@link #failures}.
  *
- * <p>A configured address that the cluster has not named as a member's is a <i>front</i>: it may
- * belong to a load balancer, or be a name with several addresses.
+ * <p>A configured address that the cluster has not reported as a member's address is a
+ * <i>front</i>: it may belong to a load balancer, or be a name with several addresses.
  */
 public final class Endpoints {
-    private static final int MAX_LEARNT = ProtocolLimits.MAX_ADDRESSES;
+    private static final int MAX_LEARNED = ProtocolLimits.MAX_ADDRESSES;
 
-    /** In how many rounds a node is passed over that has failed more than once in a row. */
+    /** How many rounds a node is skipped for after consecutive failures. */
     private static final int ROUNDS_WHILE_FAILING = 3;
 
-    /** The same for a node that is probably gone or out of reach, by what the members say. */
+    /**
+     * How many rounds a node is skipped for if the member list suggests that it is gone or
+     * unreachable.
+     */
     private static final int ROUNDS_IF_UNLIKELY = 7;
 
     /** After this many connections to the same node, and none to another, a front is pinned. */
@@ -33,7 +36,7 @@ public final class Endpoints {
 
     private final int configured;
 
-    /** Those configured, then those learnt, the latest last. Immutable. */
+    /** The configured nodes, followed by the learned ones, newest last. Immutable. */
     private volatile List<Node> nodes;
 
     private int position;
@@ -51,16 +54,16 @@ public final class Endpoints {
         private int roundsToSkip;
         private boolean isMember;
 
-        /** The id of the node that answered here last. */
+        /** The id of the node that last responded at this address. */
         private String nodeId = "";
 
-        private int greetings;
+        private int handshakes;
 
-        /** Whether different nodes have answered here. */
+        /** Whether different nodes have responded at this address. */
         private boolean isShared;
 
         /** Why this front does not lead to the leader, although it answers. */
-        private volatile @Nullable String obstacle;
+        private volatile @Nullable String missReason;
 
         Node(Address address) {
             this.address = address;
@@ -69,12 +72,12 @@ public final class Endpoints {
         @Override
         public String toString() {
             Failure last = failure;
-            String reason = last == null ? obstacle : last.reason;
+            String reason = last == null ? missReason : last.reason;
             return reason == null ? address.toString() : address + " (" + reason + ")";
         }
 
         boolean isPinned() {
-            return !isShared && greetings >= PINNED_AFTER;
+            return !isShared && handshakes >= PINNED_AFTER;
         }
     }
 
@@ -85,7 +88,10 @@ public final class Endpoints {
         this.position = random.nextInt(nodes.size());
     }
 
-    /** Returns the nodes in turn, over and over; those that are probably gone less often. */
+    /**
+     * Returns the next node in round-robin order. Nodes that are probably gone are returned less
+     * often.
+     */
     Address next() {
         List<Node> all = nodes;
         while (true) {
@@ -98,7 +104,7 @@ public final class Endpoints {
         }
     }
 
-    /** Returns the fronts in turn, or any node if there is no front. */
+    /** Returns the next front in round-robin order, or the next node if there is no front. */
     Address nextFront() {
         List<Node> fronts = nodes.stream().filter(node -> isFront(node.address)).toList();
         if (fronts.isEmpty()) {
@@ -117,7 +123,9 @@ public final class Endpoints {
         return nodes.stream().limit(configured).anyMatch(has(address));
     }
 
-    /** Whether a leader that was named at that address may have to be reached through it too. */
+    /**
+     * Whether {@code address} is a front through which the reported leader may have to be reached.
+     */
     boolean mayBeBehind(Address leader, Address address) {
         Node node = find(address);
         return node != null
@@ -126,19 +134,19 @@ public final class Endpoints {
                 && (node.isShared || !isConfigured(leader));
     }
 
-    /** Whether all connections to the address have ended at the same node. */
+    /** Whether all connections to the address have reached the same node. */
     boolean isPinned(Address address) {
         Node node = find(address);
         return node != null && node.isPinned();
     }
 
-    /** The node behind this front names a leader that is unreachable. */
+    /** Records that the node behind this front reported a leader that is unreachable. */
     void missedLeader(Address front, Address leader) {
         Node node = find(front);
         if (node == null) {
             return;
         }
-        node.obstacle =
+        node.missReason =
                 node.isPinned()
                         ? ("always leads to the follower %s, and the leader at %s is unreachable:"
                                         + " make that address reachable, or turn off the load"
@@ -147,30 +155,30 @@ public final class Endpoints {
                         : "led to a follower, which names the leader at " + leader;
     }
 
-    /** The leader is found, or there is none. */
+    /** Clears what {@link #missedLeader} recorded, once the leader is found or there is none. */
     void forgetMisses() {
-        nodes.forEach(node -> node.obstacle = null);
+        nodes.forEach(node -> node.missReason = null);
     }
 
-    /** The node with that id has answered at the address. */
+    /** Records which node responded at the address. */
     void identified(Address address, String nodeId) {
         Node node = find(address);
         if (node != null) {
             String printable = nodeId.replaceAll("\\p{Cc}", "?");
-            node.isShared |= node.greetings > 0 && !printable.equals(node.nodeId);
+            node.isShared |= node.handshakes > 0 && !printable.equals(node.nodeId);
             node.nodeId = printable;
-            node.greetings = Math.min(PINNED_AFTER, node.greetings + 1);
+            node.handshakes = Math.min(PINNED_AFTER, node.handshakes + 1);
         }
     }
 
-    /** Adds a node that another one has named as the leader. */
+    /** Adds a node that another one has reported as the leader. */
     void learn(Address address) {
         Node known = find(address);
         if (known != null) {
             known.isMember = true;
         } else {
             List<Node> changed = new ArrayList<>(nodes);
-            if (changed.size() == configured + MAX_LEARNT) {
+            if (changed.size() == configured + MAX_LEARNED) {
                 changed.remove(configured);
             }
             changed.add(new Node(address));
@@ -179,13 +187,14 @@ public final class Endpoints {
     }
 
     /**
-     * Replaces the nodes learnt so far by the members of the cluster. They may have addresses that
-     * this client cannot reach, as in another network. So it prefers the members if the node that
-     * named them is among them, and otherwise the nodes that it knew before.
+     * Replaces the learned nodes with the cluster's members. Their addresses may be unreachable for
+     * this client, for example from another network. The members are therefore preferred only if
+     * the reporting node was reached at one of their addresses; otherwise the previously known
+     * nodes are.
      *
-     * @param by the address at which the client has reached that node
+     * @param reporter the address at which the client has reached that node
      */
-    void learnMembers(List<Address> members, Address by) {
+    void learnMembers(List<Address> members, Address reporter) {
         if (members.isEmpty()) {
             return;
         }
@@ -193,11 +202,11 @@ public final class Endpoints {
         members.stream()
                 .distinct()
                 .filter(member -> changed.stream().noneMatch(has(member)))
-                .limit(MAX_LEARNT)
+                .limit(MAX_LEARNED)
                 .map(member -> Objects.requireNonNullElseGet(find(member), () -> new Node(member)))
                 .toList()
                 .forEach(changed::add);
-        boolean areMembersPreferred = members.contains(by);
+        boolean areMembersPreferred = members.contains(reporter);
         for (Node node : changed) {
             node.isMember = members.contains(node.address);
             node.isUnlikely = node.isMember != areMembersPreferred;
@@ -235,7 +244,7 @@ public final class Endpoints {
         }
     }
 
-    /** The node answers, but is too busy. */
+    /** Records that the node is reachable but busy. */
     void busy(Address address, String reason) {
         Node node = find(address);
         if (node != null) {

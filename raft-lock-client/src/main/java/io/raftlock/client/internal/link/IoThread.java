@@ -23,7 +23,7 @@ final class IoThread {
     /** Null until the loop has started. */
     private volatile @Nullable Thread thread;
 
-    /** The kind of thread that accesses Netty's buffers fast. */
+    /** A thread with fast access to Netty's buffers. */
     private static final class FastThread extends FastThreadLocalThread
             implements ClientThreads.Own {
         FastThread(Runnable task) {
@@ -31,14 +31,14 @@ final class IoThread {
         }
     }
 
-    /** Netty 4.2 has deprecated this group, and 4.1 does not know its successor. */
+    /** Creates an event loop. Netty 4.2 deprecates this group, but 4.1 lacks its replacement. */
     @SuppressWarnings("deprecation")
     private EventLoop newLoop() {
         return new NioEventLoopGroup(1, this::newThread).next();
     }
 
     private Thread newThread(Runnable task) {
-        // This kind always inherits thread-locals, so it is created on a thread that has none.
+        // A FastThread always inherits thread-locals, so it is created on a thread that has none.
         Thread maker =
                 ClientThreads.daemon(
                         NAME + "-maker",
@@ -67,13 +67,15 @@ final class IoThread {
         }
     }
 
-    /** Whether that loop was this one's, and will run nothing more. Allocates nothing. */
+    /**
+     * Whether a loop returned by {@link #liveLoop} has died or been replaced. Allocates nothing.
+     */
     boolean hasDied(EventLoop used) {
         Thread running = thread;
         return used != loop || (running != null && running.getState() == Thread.State.TERMINATED);
     }
 
-    /** Returns the loop: a new one if the last has died. */
+    /** Returns the loop, first replacing it if it has died. */
     synchronized EventLoop liveLoop() {
         if (hasDied(loop)) {
             EventLoop next = newLoop();

@@ -13,7 +13,7 @@ import java.util.List;
 public final class IoThreads {
     private static final ClientLog LOG = new ClientLog(IoThreads.class);
 
-    /** The threads of all clients in this program. */
+    /** The threads of all clients in this process. */
     public static final IoThreads SHARED =
             new IoThreads(count(Runtime.getRuntime().availableProcessors()));
 
@@ -55,7 +55,7 @@ public final class IoThreads {
         return running.get(next);
     }
 
-    /** Gives back a thread of {@link #join}. Once for each client. */
+    /** Releases the thread obtained from {@link #join}. Must be called once per client. */
     synchronized void leave() {
         clients--;
         if (clients == 0) {

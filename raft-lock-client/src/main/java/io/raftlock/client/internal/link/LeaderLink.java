@@ -22,33 +22,37 @@ import java.util.random.RandomGenerator;
  *
  * <p>If the leader's connection breaks, the leader is tried first, as it may have been a mere
  * reset. If that fails too, its process has probably ended and the others are electing a successor:
- * the link waits at the next node, which names the successor as soon as there is one.
+ * the link waits at the next node, which announces the successor as soon as there is one.
  *
- * <p>Behind a load balancer, the address at which nodes name the leader may be unreachable. The
- * link then reconnects through the balancer until it meets the leader, at the pace of {@link
- * Redials}.
+ * <p>Behind a load balancer, the leader's advertised address may be unreachable. The link then
+ * reconnects through the balancer until it reaches the leader, at the pace of {@link Redials}.
  *
  * <p>Requests on a lost connection get no answer: the owner is told of the loss and sends them
- * again on the next connection. The same holds for requests that a node refuses because it does not
- * lead.
+ * again on the next connection. The same holds for requests that a node refuses because it is not
+ * the leader.
  */
 public final class LeaderLink {
     private static final ClientLog LOG = new ClientLog(LeaderLink.class);
 
-    /** Nodes name a dead leader until they miss it; it is not tried again for this long. */
+    /**
+     * How long hints to a failed node are ignored. Followers keep reporting a dead leader until
+     * they detect its failure.
+     */
     private static final long AVOID_FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Two nodes that name each other must not send a client back and forth without a pause. */
+    /**
+     * Two nodes that redirect to each other must not send a client back and forth without a pause.
+     */
     private static final int MAX_HINTS_IN_A_ROW = 2;
 
     /**
-     * How long a node gets to name the next leader or to become it, if it led until now, another
-     * node has named it, or the leader has crashed. A leader that steps down learns its successor
-     * sooner than a search among the other nodes would end.
+     * How long to wait for a node to announce or become the next leader. Applies if the node was
+     * the leader, was reported as the leader, or is tried after the leader crashed. A leader that
+     * steps down learns of its successor sooner than a search of the other nodes would find it.
      */
     private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    /** After a connection that served this long, pauses start short again. */
+    /** The backoff is reset after a connection to the leader has lasted this long. */
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LONGEST_REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -79,30 +83,36 @@ public final class LeaderLink {
     private boolean closed;
 
     /**
-     * How to speak with nodes.
+     * The settings for connections to nodes.
      *
      * @param hello the first request on each connection
-     * @param silenceNanos after which a node that does not answer counts as dead
+     * @param silenceNanos how long a node may be silent before it is considered dead
      */
     public record Settings(Request.Hello hello, long silenceNanos) {}
 
     /** Why a node is tried. */
     private enum Reason {
-        IN_TURN,
-        NAMED_AS_LEADER,
-        LED_UNTIL_BREAK,
+        ROUND_ROBIN,
+        LEADER_HINT,
+        PREVIOUS_LEADER,
         AFTER_CRASH
     }
 
     /** The owner of the link. */
     public interface Owner {
-        /** A node answers. Whether it leads shows at the first request. */
+        /**
+         * Called when a node is ready for requests. The first request reveals whether it is the
+         * leader.
+         */
         void linkUp();
 
-        /** The connection is lost, and all requests without an answer with it. */
+        /** Called when the connection is lost, along with all unanswered requests. */
         void linkDown();
 
-        /** The leader does not know this client's credentials. The search goes on all the same. */
+        /**
+         * Called when the leader rejects this client's credentials. The search continues
+         * regardless.
+         */
         void denied(Response.Refused refused);
 
         void pushed(Response response);
@@ -137,10 +147,10 @@ public final class LeaderLink {
         this.redials = new Redials(random);
     }
 
-    /** Starts to search for the leader, unless there is a connection or a search. */
+    /** Starts searching for the leader, unless already connected or searching. */
     public void connect() {
         if (!closed && current == null && pause == null) {
-            connectTo(endpoints.next(), Reason.IN_TURN);
+            connectTo(endpoints.next(), Reason.ROUND_ROBIN);
         }
     }
 
@@ -148,12 +158,12 @@ public final class LeaderLink {
         return current != null && current.up;
     }
 
-    /** Whether the connected node has shown that it leads. */
+    /** Whether the connected node has proved to be the leader. */
     public boolean hasLeader() {
         return current != null && current.up && current.leads;
     }
 
-    /** Sends a request to the connected node; only while {@link #isUp}. */
+    /** Sends a request to the connected node. Requires {@link #isUp}. */
     public void send(Request request, ResponseHandler handler) {
         if (current == null) {
             throw new IllegalStateException("no connection");
@@ -161,7 +171,7 @@ public final class LeaderLink {
         current.node.send(request, handler);
     }
 
-    /** The connected node has done what only a leader can do. */
+    /** Marks the connected node as the leader, after a response that only a leader can give. */
     public void confirmLeader() {
         if (current != null) {
             current.confirmLeader();
@@ -171,13 +181,13 @@ public final class LeaderLink {
 
     /** Finds out, once for each connection, whether the leader ignores the credentials. */
     public void checkCredentials() {
-        if (current != null && !current.isChecked) {
-            current.isChecked = true;
+        if (current != null && !current.credentialsChecked) {
+            current.credentialsChecked = true;
             credentials.ask(current.node);
         }
     }
 
-    /** The connected node is too busy for a request. */
+    /** Records that the connected node is too busy for a request. */
     public void busy(String reason) {
         if (current != null) {
             endpoints.busy(current.address, reason);
@@ -185,9 +195,9 @@ public final class LeaderLink {
     }
 
     /**
-     * The connected node is overloaded, or opens no sessions yet after a restore. While it leads,
-     * no other node can do better. It is left after a while all the same, in case it no longer
-     * leads and does not notice.
+     * Handles a refusal by a node that is overloaded or in its restore grace period. While it is
+     * the leader, no other node can do better. The link still moves on after a while, in case the
+     * node has lost its leadership without noticing.
      */
     public void refused(String reason) {
         busy(reason);
@@ -199,7 +209,7 @@ public final class LeaderLink {
         }
     }
 
-    /** Gives up the connected node, unless the connection is very young, and resumes the search. */
+    /** Disconnects and resumes the search, unless the connection was only just established. */
     public void abandon(String reason) {
         Attempt attempt = current;
         if (attempt != null && attempt.node.isEstablished()) {
@@ -237,7 +247,7 @@ public final class LeaderLink {
 
     /**
      * Uses the first node to answer, and drops the others. A front answers sooner than a distant
-     * leader, so it does not end the attempt at a named leader.
+     * leader, so it does not cancel a pending attempt to reach a reported leader.
      */
     private void use(Attempt first) {
         boolean wasUp = isUp();
@@ -250,7 +260,7 @@ public final class LeaderLink {
         }
         front = endpoints.isFront(first.address) ? first.address : null;
         for (Attempt late : List.copyOf(lateAttempts)) {
-            if (late.why != Reason.NAMED_AS_LEADER
+            if (late.why != Reason.LEADER_HINT
                     || !endpoints.mayBeBehind(late.address, first.address)) {
                 lateAttempts.remove(late);
                 late.end();
@@ -266,10 +276,10 @@ public final class LeaderLink {
         }
     }
 
-    private void tryNextBeside(Attempt attempt, String reason) {
+    private void tryNextInParallel(Attempt attempt, String reason) {
         long now = loop.nanoTime();
         endpoints.failed(attempt.address, reason, now);
-        LOG.debug("trying the next node beside {}: {}", attempt.address, reason);
+        LOG.debug("trying the next node in parallel with {}: {}", attempt.address, reason);
         current = null;
         lateAttempts.add(attempt);
         searchLog.notServed(now);
@@ -296,7 +306,7 @@ public final class LeaderLink {
         current = null;
         attempt.end();
         searchLog.notServed(loop.nanoTime());
-        if (attempt.hasLedLong()) {
+        if (attempt.wasStableLeader()) {
             backoff.reset();
         }
         if (attempt.up) {
@@ -309,7 +319,8 @@ public final class LeaderLink {
             // The wait for a leader served as the pause before the next node.
             hintsInARow = 0;
             connectTo(
-                    attempt.redialsNext ? endpoints.nextFront() : endpoints.next(), Reason.IN_TURN);
+                    attempt.redialsNext ? endpoints.nextFront() : endpoints.next(),
+                    Reason.ROUND_ROBIN);
         } else {
             continueSearch(attempt, hint);
         }
@@ -319,23 +330,25 @@ public final class LeaderLink {
         Address left = previous.address;
         if (hint != null && mayFollow(hint, left)) {
             hintsInARow++;
-            connectTo(hint, Reason.NAMED_AS_LEADER);
+            connectTo(hint, Reason.LEADER_HINT);
             return;
         }
         if (front != null && endpoints.mayBeBehind(left, front)) {
             // Members may all be unreachable, so no time is spent on two of them in a row.
-            connectTo(front, Reason.IN_TURN);
+            connectTo(front, Reason.ROUND_ROBIN);
             return;
         }
         hintsInARow = 0;
         if (redials.isDue() && endpoints.isFront(left)) {
-            pause(redials.nextPauseNanos(), () -> connectTo(endpoints.nextFront(), Reason.IN_TURN));
+            pause(
+                    redials.nextPauseNanos(),
+                    () -> connectTo(endpoints.nextFront(), Reason.ROUND_ROBIN));
         } else if (previous.brokeWhileLeading()) {
-            pause(backoff.nextNanos(), () -> connectTo(left, Reason.LED_UNTIL_BREAK));
-        } else if (previous.showsCrash()) {
+            pause(backoff.nextNanos(), () -> connectTo(left, Reason.PREVIOUS_LEADER));
+        } else if (previous.indicatesCrash()) {
             connectTo(endpoints.next(), Reason.AFTER_CRASH);
         } else {
-            pause(backoff.nextNanos(), () -> connectTo(endpoints.next(), Reason.IN_TURN));
+            pause(backoff.nextNanos(), () -> connectTo(endpoints.next(), Reason.ROUND_ROBIN));
         }
     }
 
@@ -366,7 +379,7 @@ public final class LeaderLink {
         private boolean up;
         private boolean awaitsLeader;
         private boolean redialsNext;
-        private boolean isChecked;
+        private boolean credentialsChecked;
         private boolean leads;
         private long leadsSinceNanos;
 
@@ -383,7 +396,7 @@ public final class LeaderLink {
 
         @Override
         public void late(String reason) {
-            tryNextBeside(this, reason);
+            tryNextInParallel(this, reason);
         }
 
         @Override
@@ -407,7 +420,7 @@ public final class LeaderLink {
             if (isPush && address.equals(leader)) {
                 leadsAgain();
             } else if (isPush && leader != null && endpoints.mayBeBehind(leader, address)) {
-                askAgain();
+                resendRequests();
             } else if (leader != null && mayFollow(leader, address)) {
                 leave(this, "is not the leader", leader);
             } else if (!awaitsLeader) {
@@ -416,8 +429,11 @@ public final class LeaderLink {
             }
         }
 
-        /** The node may have named itself, by an address that this client does not know it by. */
-        private void askAgain() {
+        /**
+         * Resends the requests, because the node may have announced itself under an address other
+         * than the one this client used.
+         */
+        private void resendRequests() {
             if (!awaitsLeader) {
                 suspend();
             }
@@ -453,7 +469,10 @@ public final class LeaderLink {
             }
         }
 
-        /** Waits for a while: a node that learns of a new leader names it at once. */
+        /**
+         * Stays connected for a while, because a node announces a new leader as soon as it learns
+         * of one.
+         */
         private void waitForLeader() {
             leaderTimer =
                     loop.schedule(
@@ -463,7 +482,7 @@ public final class LeaderLink {
 
         private void suspend() {
             awaitsLeader = true;
-            isChecked = false;
+            credentialsChecked = false;
             node.dropCalls();
             if (up) {
                 up = false;
@@ -477,7 +496,7 @@ public final class LeaderLink {
             }
             long pause = backoff.nextNanos();
             boolean expectsSuccessor =
-                    leads || why == Reason.NAMED_AS_LEADER || why == Reason.AFTER_CRASH;
+                    leads || why == Reason.LEADER_HINT || why == Reason.AFTER_CRASH;
             return expectsSuccessor ? Math.max(pause, SUCCESSOR_TIMEOUT_NANOS) : pause;
         }
 
@@ -498,11 +517,11 @@ public final class LeaderLink {
         }
 
         /** Whether the leader whose connection broke has not accepted a new one either. */
-        boolean showsCrash() {
-            return why == Reason.LED_UNTIL_BREAK && !up && !awaitsLeader && node.isBroken();
+        boolean indicatesCrash() {
+            return why == Reason.PREVIOUS_LEADER && !up && !awaitsLeader && node.isBroken();
         }
 
-        boolean hasLedLong() {
+        boolean wasStableLeader() {
             return leads && loop.nanoTime() - leadsSinceNanos > STEADY_NANOS;
         }
 

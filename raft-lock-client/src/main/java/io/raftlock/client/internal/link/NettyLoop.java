@@ -79,7 +79,9 @@ public final class NettyLoop implements Loop {
         };
     }
 
-    /** Netty stores what a timer throws in a future that nobody reads. */
+    /**
+     * Runs a timer task and logs its exception, which Netty would only store in an unread future.
+     */
     private static void runLogged(Runnable task) {
         try {
             task.run();

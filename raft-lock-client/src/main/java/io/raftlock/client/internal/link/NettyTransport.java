@@ -95,7 +95,7 @@ public final class NettyTransport implements Transport {
     @Override
     public Connection connect(Address address, Listener listener) {
         if (tls != null) {
-            // For the next connection: nobody waits for a slow disk.
+            // Reloads in the background for the next connection, so that a slow disk delays nobody.
             lookups.execute(tls::look);
         }
         NettyConnection connection = new NettyConnection(listener, address);

@@ -18,19 +18,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to a node: greets it, passes each response to its handler, and notices when the
- * node stops answering. Owned by the loop.
+ * One connection to a node: performs the handshake, passes each response to its handler, and
+ * notices when the node stops answering. Owned by the loop.
  */
 final class NodeConnection implements Transport.Listener {
     /** Enough to resolve the name of a nearby node and to connect to it. */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final long GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** How much longer a late node may take: it may be far away. */
     private static final long LATE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** If a timer is later than this, this process stood still and not the node. */
+    /**
+     * If a timer fires later than this, the silence is blamed on a pause of this process and not on
+     * the node.
+     */
     private static final long LATE_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** How many round trips an answer may take, up to {@link #LONGEST_SILENCE_NANOS}. */
@@ -38,7 +41,10 @@ final class NodeConnection implements Transport.Listener {
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A leader keeps a try of a cached lock for up to a second, until its client answers. */
+    /**
+     * The silence allowed for a try. If the lock is cached, the leader delays its response for up
+     * to a second while it waits for the caching client.
+     */
     private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
     /** The first version of the protocol that has optional fields. */
@@ -54,21 +60,21 @@ final class NodeConnection implements Transport.Listener {
     private Transport.@Nullable Connection connection;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isLate;
-    private boolean isGreeted;
+    private boolean isHandshakeDone;
     private boolean isWatched;
     private boolean isBroken;
 
-    /** Longer than in the settings if the node is far away. */
+    /** The silence timeout, which is raised above the configured value for a distant node. */
     private long silenceNanos;
 
-    private long greetedNanos;
+    private long handshakeDoneNanos;
     private long silentSince;
 
     /**
-     * The version of the members that this node has named, or 0. Not kept for other connections:
-     * versions of a restored cluster may be those of the one before.
+     * The version of the member list that this node last reported, or 0. Not carried over to other
+     * connections, because a restored cluster may reuse version numbers.
      */
-    private long knownMembers;
+    private long membersVersion;
 
     private record Call(LeaderLink.ResponseHandler handler, long sentNanos, boolean isTry) {}
 
@@ -83,12 +89,12 @@ final class NodeConnection implements Transport.Listener {
         /** The connection is of no further use. */
         void failed(String reason);
 
-        /** The node does not know the credentials of this client. */
+        /** The node has rejected this client's credentials. */
         void denied(Response.Refused refused);
 
         void leaderNamed(@Nullable Address leader, boolean isPush);
 
-        /** The members of the cluster are others than the node has named before. */
+        /** The node has reported a changed member list. */
         void membersNamed(List<Address> members);
 
         void pushed(Response response);
@@ -122,11 +128,11 @@ final class NodeConnection implements Transport.Listener {
 
     @Override
     public void connected() {
-        expectWithin(GREETING_NANOS, "connected, but does not answer");
-        send(hello, this::greetingAnswered);
+        expectWithin(HANDSHAKE_NANOS, "connected, but does not answer");
+        send(hello, this::helloAnswered);
     }
 
-    private void greetingAnswered(Response response, long sentNanos) {
+    private void helloAnswered(Response response, long sentNanos) {
         timer.cancel();
         if (response instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
             owner.denied(refused);
@@ -136,14 +142,15 @@ final class NodeConnection implements Transport.Listener {
             owner.failed("does not accept this client: " + FailureText.of(response));
             return;
         }
-        isGreeted = true;
-        greetedNanos = loop.nanoTime();
-        long farNanos = Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (greetedNanos - sentNanos));
+        isHandshakeDone = true;
+        handshakeDoneNanos = loop.nanoTime();
+        long farNanos =
+                Math.min(LONGEST_SILENCE_NANOS, ROUND_TRIPS * (handshakeDoneNanos - sentNanos));
         silenceNanos = Math.max(silenceNanos, farNanos);
         owner.greeted(welcome.nodeId());
     }
 
-    /** Whether the node has been connected long enough to be judged. */
+    /** Whether the handshake completed more than one silence timeout ago. */
     boolean isEstablished() {
         return isOlderThan(silenceNanos);
     }
@@ -153,14 +160,14 @@ final class NodeConnection implements Transport.Listener {
     }
 
     boolean isOlderThan(long nanos) {
-        return isGreeted && loop.nanoTime() - greetedNanos > nanos;
+        return isHandshakeDone && loop.nanoTime() - handshakeDoneNanos > nanos;
     }
 
     void send(Request wanted, LeaderLink.ResponseHandler handler) {
         if (connection == null) {
             return;
         }
-        Request request = withKnownHints(wanted);
+        Request request = withSupportedHints(wanted);
         long now = loop.nanoTime();
         if (!calls.understands(request)) {
             loop.execute(() -> handler.answered(Conversation.TOO_OLD, now));
@@ -173,19 +180,19 @@ final class NodeConnection implements Transport.Listener {
                 request instanceof Request.AcquireWithExtras with ? with.acquire() : request;
         boolean isTry = asked instanceof Request.Acquire acquire && !acquire.queue();
         long callId = calls.begin(new Call(handler, now, isTry));
-        if (isGreeted && !isWatched) {
+        if (isHandshakeDone && !isWatched) {
             watch(silenceNanos);
         }
         connection.send(
                 new RequestFrame(
                         ProtocolLimits.DEFAULT_GROUP,
                         callId,
-                        understood(request),
-                        asksForMembers(request) ? knownMembers : RequestFrame.NOT_ASKED,
+                        withSupportedFields(request),
+                        asksForMembers(request) ? membersVersion : RequestFrame.NOT_ASKED,
                         0));
     }
 
-    private Request withKnownHints(Request request) {
+    private Request withSupportedHints(Request request) {
         if (request instanceof Request.GiveUpSession giveUp && !calls.understands(request)) {
             return giveUp.close();
         }
@@ -195,8 +202,10 @@ final class NodeConnection implements Transport.Listener {
                 : request;
     }
 
-    /** An old node grants the lock without caching. */
-    private Request understood(Request request) {
+    /**
+     * Removes the caching fields for a node that is too old for them. It grants the lock uncached.
+     */
+    private Request withSupportedFields(Request request) {
         if (calls.version() < FIRST_WITH_OPTIONAL_FIELDS
                 && request instanceof Request.Acquire acquire) {
             return new Request.Acquire(
@@ -209,26 +218,29 @@ final class NodeConnection implements Transport.Listener {
         return request;
     }
 
-    /** Clients with a session send keep-alives, and those without one can only describe locks. */
+    /**
+     * Whether the request also asks for the member list. Keep-alives cover clients with a session,
+     * and queries cover those without one.
+     */
     private boolean asksForMembers(Request request) {
         return calls.version() >= FIRST_WITH_OPTIONAL_FIELDS
                 && (request instanceof Request.KeepAlive || request instanceof Request.Describe);
     }
 
-    /** Drops the requests so far: they get no answer. */
+    /** Drops all pending requests without calling their handlers. */
     void dropCalls() {
         calls.unanswered().clear();
     }
 
     @Override
     public void received(ResponseFrame frame) {
-        if (frame.isPush() && !isGreeted) {
+        if (frame.isPush() && !isHandshakeDone) {
             return;
         }
         silentSince = loop.nanoTime();
         ClientAddresses members = frame.members();
         if (members != null) {
-            knownMembers = members.version();
+            membersVersion = members.version();
             owner.membersNamed(
                     members.addresses().stream()
                             .flatMap(text -> Address.parseNamed(text).stream())
@@ -274,7 +286,7 @@ final class NodeConnection implements Transport.Listener {
         timer = loop.schedule(() -> checkSilence(due), delayNanos);
     }
 
-    /** Returns how much longer the node may be silent, as far as this call goes. */
+    /** Returns how much longer the node may be silent before this call is overdue. */
     private long dueInNanos(Call call, long now) {
         long allowed = call.isTry ? Math.max(silenceNanos, TRY_NANOS) : silenceNanos;
         return allowed - Math.min(now - silentSince, now - call.sentNanos);

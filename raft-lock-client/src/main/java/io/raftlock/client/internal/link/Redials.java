@@ -10,13 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Paces the search for a leader that nodes name, but whose own address is unreachable. The only way
- * to it is to reconnect through the load balancer until that picks the leader, so the first pauses
- * are short. Each leader gets a limited number of them, and a cluster without a leader gets none.
+ * Paces reconnects when the leader's advertised address is unreachable. The only way to reach the
+ * leader is then to reconnect through the load balancer until it picks that node, so the first
+ * pauses are short. Redials are limited per leader, and none are made while there is no leader.
  * Owned by the loop.
  */
 final class Redials {
-    /** A random pick among five nodes misses the leader this often once in a million searches. */
+    /**
+     * A random pick among five nodes misses the leader this many times in a row once in a million
+     * searches.
+     */
     private static final int MAX_PER_LEADER = 64;
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -25,13 +28,13 @@ final class Redials {
     /** All pauses for one leader add up to about five seconds, the default request timeout. */
     private static final double PAUSE_GROWTH = 1.06;
 
-    /** A leader that nobody has named for this long gets a new series of redials. */
+    /** A leader that no node has reported for this long gets a new series of redials. */
     private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** For about this long, followers still name a leader that has died. */
+    /** For about this long, followers still report a leader that has died. */
     private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    /** Limits what a broken node can cause by naming ever new leaders. */
+    /** Bounds the work that a faulty node can cause by reporting one new leader after another. */
     private static final int MAX_LEADERS = 8;
 
     private final RandomGenerator random;
@@ -52,14 +55,17 @@ final class Redials {
         this.random = random;
     }
 
-    /** The connection to the leader broke. The leader that is named next is probably dead. */
+    /**
+     * Records that the connection to the leader broke. The next leader to be reported is probably
+     * the dead one.
+     */
     void leaderLost(long nowNanos) {
         mayBeElecting = true;
         lostNanos = nowNanos;
         lostLeader = null;
     }
 
-    /** A node names a leader that cannot be reached at its own address. */
+    /** Records that a node reported a leader whose advertised address is unreachable. */
     void leaderNamed(Address leader, long nowNanos) {
         byLeader.values().removeIf(series -> nowNanos - series.namedNanos > FORGET_NANOS);
         current = null;
@@ -80,7 +86,9 @@ final class Redials {
         return mayBeElecting && nowNanos - lostNanos < ELECTION_NANOS && leader.equals(lostLeader);
     }
 
-    /** The leader is found, there is none, or redialing does not lead to it. */
+    /**
+     * Stops redialing, because the leader was found, there is none, or redialing cannot reach it.
+     */
     void stop() {
         current = null;
     }
@@ -89,7 +97,7 @@ final class Redials {
         return current != null && current.left > 0;
     }
 
-    /** Returns the pause before the next redial; only if one {@link #isDue}. */
+    /** Returns the pause before the next redial. Requires {@link #isDue}. */
     long nextPauseNanos() {
         if (current == null) {
             throw new IllegalStateException("no redial is due");

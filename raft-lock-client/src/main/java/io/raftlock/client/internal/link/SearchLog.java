@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Warns when no leader is found for long: calls that wait for a lock keep waiting then, and nobody
- * would know why. Owned by the loop.
+ * Warns when the search for a leader takes a long time, since calls would otherwise keep waiting
+ * with no visible cause. Owned by the loop.
  */
 public final class SearchLog {
     private static final ClientLog LOG = new ClientLog(SearchLog.class);
-    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Endpoints endpoints;
     private boolean isSearching;
@@ -27,28 +27,28 @@ public final class SearchLog {
     }
 
     /**
-     * The client has left a node, or was refused by it, and the search continues. If it had stayed
-     * with the node for a minute, a new search begins: without requests, a client stays with any
-     * node that answers.
+     * Records that the client left a node or was refused by it. If it had stayed with the node for
+     * a minute, this counts as a new search, because an idle client stays with any node that
+     * responds.
      */
     void notServed(long nowNanos) {
-        boolean isSameSearch = isSearching && nowNanos - latestNanos < AGAIN_NANOS;
+        boolean isSameSearch = isSearching && nowNanos - latestNanos < WARNING_INTERVAL_NANOS;
         latestNanos = nowNanos;
         if (!isSameSearch) {
             isSearching = true;
             hasWarned = false;
             sinceNanos = nowNanos;
-            dueNanos = nowNanos + FIRST_NANOS;
+            dueNanos = nowNanos + FIRST_WARNING_NANOS;
         } else if (nowNanos - dueNanos >= 0) {
             hasWarned = true;
-            dueNanos = nowNanos + AGAIN_NANOS;
+            dueNanos = nowNanos + WARNING_INTERVAL_NANOS;
             LOG.warn(
                     "still searching for the leader: {}",
                     noAnswer(duration(nowNanos), endpoints.failures()));
         }
     }
 
-    /** The leader is found, and serves this client. */
+    /** Records that a leader is serving this client. */
     void leaderFound(long nowNanos) {
         if (hasWarned) {
             LOG.info("found the leader after {}", Durations.seconds(duration(nowNanos)));

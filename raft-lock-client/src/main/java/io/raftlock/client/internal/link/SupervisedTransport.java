@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of one generation of a client. They fall silent when it fails. Owned by the loop.
+ * The connections of one generation of a client. They stop sending and receiving when the
+ * generation fails. Owned by the loop.
  */
 public final class SupervisedTransport implements Transport {
     private final Transport transport;
@@ -36,7 +37,8 @@ public final class SupervisedTransport implements Transport {
     @Override
     public void reset() {
         for (Supervised connection : List.copyOf(open)) {
-            // First, so that a connection that cannot be closed does not prevent every restart.
+            // Removed first, so that a connection that cannot be closed does not prevent every
+            // restart.
             open.remove(connection);
             if (connection.socket != null) {
                 connection.socket.abort();

@@ -25,7 +25,7 @@ public interface Transport {
             close();
         }
 
-        /** Whether the client has shown the node a certificate. */
+        /** Whether the client has presented a certificate to the node. */
         default boolean showsCertificate() {
             return false;
         }
@@ -33,7 +33,7 @@ public interface Transport {
 
     /** Receives the events of a connection. */
     interface Listener extends FrameChannel.Listener {
-        /** The connection has met an error of this process, which is not the node's fault. */
+        /** Called on an error in this process, which is not the node's fault. */
         default void failed(Error cause) {}
     }
 }

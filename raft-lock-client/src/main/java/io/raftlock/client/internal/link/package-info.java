@@ -1,4 +1,4 @@
-/** Finds the leader and keeps a connection to it. Knows neither sessions nor the API. */
+/** Finds the leader and keeps a connection to it. Depends on neither sessions nor the API. */
 @NullMarked
 package io.raftlock.client.internal.link;
 
