@@ -23,12 +23,12 @@ import java.util.Objects;
  * What to acquire, for which owner, and how.
  *
  * @param whenUnavailable the policy of the options, or else of the client
- * @param cacheNanos how long the lock stays with the client after its release, or 0
- * @param asyncRelease whether the owner does not wait for its release
+ * @param cacheNanos how long the lock stays cached after its release, or 0
+ * @param asyncRelease whether the release returns without waiting for the cluster
  * @param handOff none unless the caller may wait in a local queue
  * @param detached the hold to take up, or null
  * @param inUse numbers of the acquires whose cached locks the owner is using
- * @param readHold that the owner upgrades, or null
+ * @param readHold the read hold that the owner is upgrading, or null
  */
 public record AcquireSpec(
         LockRequest lock,
@@ -44,7 +44,7 @@ public record AcquireSpec(
     /**
      * Combines the options with the defaults of the client.
      *
-     * @throws IllegalArgumentException if the options are not for that kind of lock
+     * @throws IllegalArgumentException if the options do not apply to that kind of lock
      */
     public static AcquireSpec of(
             LockKey lock, long owner, AcquireOptions options, ClientSettings client) {
@@ -67,12 +67,13 @@ public record AcquireSpec(
             values.handOff.requireCaching(cacheFor);
         }
         long cacheNanos = values.isCacheable() && lock.isSingleMutex() ? cacheFor.toNanos() : 0;
-        // Only the cluster knows a place in the queue.
+        // Only the cluster can report a queue position.
         HandOffLimit handOff =
                 cacheNanos > 0 && values.onProgress == null
                         ? Objects.requireNonNullElse(values.handOff, client.handOff())
                         : HandOffLimit.NONE;
-        // The hold that passes a latch is not the user's, who must not hear of its loss.
+        // The hold that is used to await a latch is internal, so its loss must not be reported to
+        // the user.
         boolean asyncRelease =
                 lock.mode().kind() != LockMode.Kind.LATCH
                         && Objects.requireNonNullElse(values.asyncRelease, client.asyncRelease());
@@ -88,7 +89,7 @@ public record AcquireSpec(
                 null);
     }
 
-    /** Whether a lock that has stayed with this client is as good as a grant of the cluster. */
+    /** Whether this acquire may be served from the cache. */
     public boolean isCacheable() {
         return options.isCacheable()
                 && detached == null
@@ -97,7 +98,7 @@ public record AcquireSpec(
     }
 
     /**
-     * Returns the acquire of a thread that holds other locks. It waits in the cluster, where
+     * Adapts this acquire for a thread that holds other locks. It must wait in the cluster, where
      * deadlocks are detected.
      */
     public AcquireSpec whileHolding(List<Long> cachedInUse, @Nullable Hold read) {
@@ -115,11 +116,11 @@ public record AcquireSpec(
                         read);
     }
 
-    /** Returns the acquire that waits in the cluster for a local queue with this one in it. */
+    /** Returns the proxy that waits in the cluster on behalf of this acquire's local queue. */
     public AcquireSpec proxy(long owner) {
         OptionValues values = new OptionValues();
         values.extras = ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1);
-        // The waits of the callers are timed and warned of instead.
+        // Metrics and long-wait warnings cover the callers' waits instead.
         values.isPatient = true;
         return new AcquireSpec(
                 new LockRequest(lock.name(), owner, 0, lock.metadata()),
@@ -149,7 +150,8 @@ public record AcquireSpec(
     }
 
     /**
-     * Returns the acquire of a candidate, of which nobody expects an end. Its release is awaited.
+     * Adapts this acquire for an election candidate, which may wait indefinitely. Its release is
+     * synchronous.
      */
     public AcquireSpec patient() {
         return new AcquireSpec(

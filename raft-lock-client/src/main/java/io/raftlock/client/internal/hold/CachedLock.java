@@ -11,10 +11,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 
 /**
- * A lock that stays with this client between its uses. The cluster sees one hold; here each use is
- * a hold with a token of its own. Any thread may take and return it, since a way over the loop
- * would cost more than all the rest: so a few lines are {@code synchronized}. They run no code of
- * users, and leave all messages to the owner.
+ * A lock that this client keeps between uses. The cluster sees one hold; in the client, each
+ * <i>use</i> is a hold with its own token.
+ *
+ * <p>Any thread may acquire and release it, because a trip through the loop would dominate the
+ * cost. The short {@code synchronized} sections run no user code, and leave all messaging to the
+ * {@link Owner}.
  */
 public final class CachedLock {
     private final Owner cache;
@@ -30,29 +32,33 @@ public final class CachedLock {
     private @Nullable Hold use;
     private boolean isEvicted;
 
-    /** Whether callers wait for it in this client. Nobody overtakes them. */
+    /**
+     * Whether callers are queued for the lock in this client. New callers must not overtake them.
+     */
     private boolean isAwaited;
 
-    /** When this client learned that somebody else waits, or null. */
+    /** When this client learned that another client is waiting, or null. */
     private @Nullable Long recalledNanos;
 
     private int turnsSinceRecall;
 
-    /** How long the lock stays after the present use. */
+    /** How long the lock stays cached after the current use. */
     private long cacheNanos;
 
-    /** When it is given back, while nobody uses it. */
+    /** When the lock is returned to the cluster if it stays idle. */
     private long expiryNanos;
 
-    /** When the loop checks the expiry at the latest, or null if it does not. */
+    /** The time by which the loop will check for expiry, or null if no check is scheduled. */
     private @Nullable Long checkNanos;
 
     /** The cache that the lock is in. Called on the loop. */
     public interface Owner {
-        /** Asks for the next tokens. */
+        /** Requests the next range of tokens. */
         void renew(CachedLock lock);
 
-        /** A use has ended, and callers of this client or of another wait for the lock. */
+        /**
+         * Called when a use ends while callers in this or another client are waiting for the lock.
+         */
         void released(CachedLock lock);
 
         /** Evicts the lock of that acquire, if it is cached. */
@@ -60,7 +66,7 @@ public final class CachedLock {
     }
 
     /**
-     * @param granted the hold as the cluster knows it, which no owner ever has
+     * @param granted the hold as the cluster knows it, which is never handed to an owner
      */
     public CachedLock(
             Owner cache, Hold granted, SpareTokens tokens, Loop loop, ClientMetrics metrics) {
@@ -75,7 +81,7 @@ public final class CachedLock {
         return granted;
     }
 
-    /** Returns the hold of whoever uses the lock, or null. */
+    /** Returns the current use, or null if the lock is idle. */
     public synchronized @Nullable Hold use() {
         return use;
     }
@@ -93,21 +99,24 @@ public final class CachedLock {
         return hold;
     }
 
-    /** Begins another use; null if the call cannot have the lock from here now. */
+    /** Begins another use. Returns null if the cache cannot serve the acquire now. */
     public @Nullable Hold take(AcquireSpec spec, long nowNanos) {
         return beginIf(() -> isFreeFor(spec, nowNanos), spec);
     }
 
     /** Whether the first caller in the local queue may have the unused lock. */
     public synchronized boolean mayHandOffTo(AcquireSpec spec, long nowNanos) {
-        return isUnusedAndSuits(spec)
+        return isIdleAndCompatible(spec)
                 && (recalledNanos == null
                         || spec.handOff().allows(turnsSinceRecall, nowNanos - recalledNanos));
     }
 
-    /** Begins the use of a caller that may have the lock; null if no token is left. Loop thread. */
+    /**
+     * Begins a use for a caller that passed {@link #mayHandOffTo}. Returns null if no token is
+     * left. Loop thread.
+     */
     public @Nullable Hold handOff(AcquireSpec spec) {
-        return beginIf(() -> isUnusedAndSuits(spec), spec);
+        return beginIf(() -> isIdleAndCompatible(spec), spec);
     }
 
     private @Nullable Hold beginIf(BooleanSupplier isFree, AcquireSpec spec) {
@@ -129,17 +138,20 @@ public final class CachedLock {
         return hold;
     }
 
-    /** Whether the call could have the lock, if the tokens that were asked for had arrived. */
+    /** Whether the acquire could be served if the requested tokens had arrived. */
     public synchronized boolean lacksOnlyTokens(AcquireSpec spec, long nowNanos) {
         return isFreeFor(spec, nowNanos) && tokens.isEmpty();
     }
 
     private boolean isFreeFor(AcquireSpec spec, long nowNanos) {
-        return isUnusedAndSuits(spec) && !isWanted() && nowNanos - expiryNanos < 0;
+        return isIdleAndCompatible(spec) && !isWanted() && nowNanos - expiryNanos < 0;
     }
 
-    /** With other metadata, the cluster would describe the holder wrongly. */
-    private boolean isUnusedAndSuits(AcquireSpec spec) {
+    /**
+     * Whether the lock is idle and can serve the acquire. The metadata must match, or the cluster
+     * would describe the holder wrongly.
+     */
+    private boolean isIdleAndCompatible(AcquireSpec spec) {
         return use == null
                 && !isEvicted
                 && spec.isCacheable()
@@ -160,7 +172,10 @@ public final class CachedLock {
         isAwaited = awaited;
     }
 
-    /** Another client waits: from the first such call on, hand-offs are limited. Loop thread. */
+    /**
+     * Records that another client is waiting. Hand-off limits count from the first recall. Loop
+     * thread.
+     */
     public synchronized void recall(long sinceNanos) {
         if (recalledNanos == null) {
             recalledNanos = sinceNanos;
@@ -176,7 +191,10 @@ public final class CachedLock {
         return tokens.renewed(range);
     }
 
-    /** The present use was released. Returns false if the lock has to go back to the cluster. */
+    /**
+     * Ends the current use and keeps the lock cached. Returns false if it must be released to the
+     * cluster instead.
+     */
     public boolean keep() {
         long now = loop.nanoTime();
         boolean needsCheck;
@@ -224,7 +242,7 @@ public final class CachedLock {
     /**
      * Allows no further use. Loop thread.
      *
-     * @return the present use, whose release goes to the cluster, or null if there is none
+     * @return the current use, whose release goes to the cluster, or null if there is none
      */
     public synchronized @Nullable Hold evict() {
         timer.cancel();

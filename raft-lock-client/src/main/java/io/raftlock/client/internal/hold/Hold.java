@@ -30,15 +30,15 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Hold {
     private static final ClientLog LOG = new ClientLog(Hold.class);
 
-    /** Per check; the next one warns of the others. */
+    /** The limit on warnings per check. The rest are left for the next check. */
     private static final int MAX_WARNINGS = 10;
 
     private static final State.Held UNLIMITED = new State.Held(null, LossReason.MAX_HOLD_REACHED);
-    private static final State.Over RELEASED = new State.Over(null);
+    private static final State.Ended RELEASED = new State.Ended(null);
 
-    // Made in advance, so that a deadline can be noticed on a full heap.
-    private static final State.Over TIMED_OUT = new State.Over(LossReason.MAX_HOLD_REACHED);
-    private static final State.Over FORCED_OUT = new State.Over(LossReason.FORCED);
+    // Preallocated, so that a deadline can be noticed on a full heap.
+    private static final State.Ended TIMED_OUT = new State.Ended(LossReason.MAX_HOLD_REACHED);
+    private static final State.Ended FORCED_OUT = new State.Ended(LossReason.FORCED);
 
     private final LockRequest lock;
     private final long number;
@@ -46,7 +46,7 @@ public final class Hold {
     /** Null if the cluster has not granted the lock. */
     private final @Nullable FencingToken token;
 
-    /** The lock of which this is one use, or null if the acquire did not ask for caching. */
+    /** The cached lock that this hold uses, or null if the acquire did not ask for caching. */
     private final @Nullable CachedLock cached;
 
     private final Loop loop;
@@ -56,27 +56,32 @@ public final class Hold {
     private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
     private Loop.Timer timer = Loop.Timer.NONE;
 
-    /** When the time that an operator has left is over, or null. Written by the loop. */
+    /**
+     * The end of the revocation grace period, or null if there is no forced release. Written by the
+     * loop.
+     */
     private volatile @Nullable Long forcedEndNanos;
 
     private volatile Runnable whenRevoked = () -> {};
 
-    // Set before anybody has the hold.
+    // Set before the hold is handed to its owner.
     private ClientMetrics metrics = ClientMetrics.NONE;
     private long heldSinceNanos;
     private boolean asyncRelease;
 
-    /** Null until somebody has received the hold, and again after a warning. */
+    /**
+     * Null until an owner receives the hold, and again once it is reported as lost or abandoned.
+     */
     private volatile @Nullable Holder holder;
 
-    /** A hold goes on until it is over, and never again after that. */
+    /** The state of a hold. Once ended, it is never held again. */
     private sealed interface State {
         /**
-         * @param deadlineNanos when its time is over, or null if it has no limit
-         * @param atDeadline why it is lost then
+         * @param deadlineNanos when the hold expires, or null if it has no limit
+         * @param atDeadline the loss reason to report at the deadline
          */
         record Held(@Nullable Long deadlineNanos, LossReason atDeadline) implements State {
-            boolean isOver(long nowNanos) {
+            boolean isExpired(long nowNanos) {
                 return deadlineNanos != null && nowNanos - deadlineNanos >= 0;
             }
         }
@@ -84,13 +89,13 @@ public final class Hold {
         /**
          * @param lost why the hold was lost, or null if its owner released it
          */
-        record Over(@Nullable LossReason lost) implements State {}
+        record Ended(@Nullable LossReason lost) implements State {}
     }
 
     /**
-     * @param number of the acquire that was granted
+     * @param number the request number of the acquire that was granted
      * @param token null if only this client knows of the hold
-     * @param deadlineNanos when its maxHold is over, or null if it has none
+     * @param deadlineNanos when its time limit is reached, or null if it has none
      */
     public Hold(
             LockRequest lock,
@@ -112,7 +117,7 @@ public final class Hold {
                                 : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED));
     }
 
-    /** Makes one use of a cached lock. */
+    /** Creates a hold for one use of a cached lock. */
     Hold(CachedLock cached, FencingToken token) {
         Hold granted = cached.granted();
         this.lock = granted.lock;
@@ -124,7 +129,7 @@ public final class Hold {
         this.state = new AtomicReference<>(UNLIMITED);
     }
 
-    /** Returns the lock of which this is one use, or null. It may have been evicted since. */
+    /** Returns the cached lock that this hold uses, or null. It may have been evicted since. */
     public @Nullable CachedLock cached() {
         return cached;
     }
@@ -147,7 +152,7 @@ public final class Hold {
         return LockKey.labelOf(lock.name(), lock.terms().others());
     }
 
-    /** Whether it is one lock that has one holder. */
+    /** Whether this is a hold of a mutex and not of a lock set. */
     public boolean isSingleMutex() {
         return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
     }
@@ -156,7 +161,7 @@ public final class Hold {
         return lock.mode();
     }
 
-    /** The owner is about to receive the hold. */
+    /** Starts recording metrics. Must be called before the owner receives the hold. */
     public void measure(ClientMetrics newMetrics) {
         if (metrics != newMetrics) {
             metrics = newMetrics;
@@ -165,28 +170,30 @@ public final class Hold {
         }
     }
 
-    /** The owner is about to receive the hold. */
+    /**
+     * Sets whether the release is asynchronous. Must be called before the owner receives the hold.
+     */
     public void setAsyncRelease(boolean enabled) {
         asyncRelease = enabled;
     }
 
-    /** Whether the owner does not wait for its release. */
+    /** Whether the release returns without waiting for the cluster. */
     public boolean isAsyncRelease() {
         return asyncRelease;
     }
 
-    /** Nobody has received the hold. */
+    /** Undoes {@link #measure} for a hold that was never delivered to an owner. */
     public void forget() {
         metrics.held(-1);
         metrics = ClientMetrics.NONE;
     }
 
-    /** The owner is told of the loss. */
+    /** Records a loss in the metrics. */
     public void countLoss(LossReason reason) {
         metrics.lost(lock, reason);
     }
 
-    /** Returns the owner that the cluster knows: of a cached lock, its first user. */
+    /** Returns the owner known to the cluster, which for a cached lock is its first user. */
     public long owner() {
         return lock.owner();
     }
@@ -219,12 +226,15 @@ public final class Hold {
         return lock.names();
     }
 
-    /** The thread that had the lock knows that it has lost it. */
+    /** Records that the holding thread has been notified of the loss. */
     public void markTold() {
         holder = null;
     }
 
-    /** Whether a thread has not been told of the loss, and may still work. */
+    /**
+     * Whether the holder is a live thread that has not been notified of a loss, and so may still be
+     * working under the lock.
+     */
     public boolean isReliedOn() {
         Holder now = holder;
         return now != null && now.isThread() && !now.isGone();
@@ -235,7 +245,7 @@ public final class Hold {
     }
 
     /**
-     * Warns once of each hold that nobody can release any more. It stays held, because the work
+     * Warns once about each hold that nobody can release any more. It stays held, because the work
      * done under it may be incomplete. Loop thread.
      */
     public static void warnOfAbandoned(Collection<Hold> holds) {
@@ -269,7 +279,7 @@ public final class Hold {
         return leftNanos(stateAt(now), now);
     }
 
-    /** Returns the same, but never ends the hold, and so allocates nothing. */
+    /** Like {@link #leftNanos()}, but never ends the hold, and so allocates nothing. */
     public long peekLeftNanos() {
         return Math.max(0, leftNanos(current(), loop.nanoTime()));
     }
@@ -285,20 +295,20 @@ public final class Hold {
     /** Returns why the hold was lost, or null if it is held or was released. */
     public @Nullable LossReason lossReason() {
         long now = loop.nanoTime();
-        if (stateAt(now) instanceof State.Over over) {
-            return over.lost;
+        if (stateAt(now) instanceof State.Ended ended) {
+            return ended.lost;
         }
         return lender.isLeaseLive(now) ? null : lender.leaseEnd();
     }
 
     /** Whether its owner ended the hold before it was lost. */
     public boolean wasReleased() {
-        return current() instanceof State.Over over && over.lost == null;
+        return current() instanceof State.Ended ended && ended.lost == null;
     }
 
     /** Whether the hold is known to be over. Does not read the clock. */
     public boolean hasEnded() {
-        return current() instanceof State.Over;
+        return current() instanceof State.Ended;
     }
 
     private State current() {
@@ -307,11 +317,11 @@ public final class Hold {
 
     /**
      * Returns the state. The first thread that finds the deadline passed makes the loss final, so
-     * that no thread sees the lock held again, whatever becomes of an extension.
+     * that no thread sees the lock held again, even if a pending extension succeeds.
      */
     private State stateAt(long nowNanos) {
         State current = current();
-        while (current instanceof State.Held held && held.isOver(nowNanos)) {
+        while (current instanceof State.Held held && held.isExpired(nowNanos)) {
             boolean unused =
                     end(held, held.atDeadline == LossReason.FORCED ? FORCED_OUT : TIMED_OUT);
             current = current();
@@ -329,13 +339,13 @@ public final class Hold {
         return lost.minimalCompletionStage();
     }
 
-    /** Returns a stage that completes on the callback executor if an operator frees the lock. */
+    /** Returns a stage that completes on the callback executor when a forced release begins. */
     public CompletionStage<String> releaseRequested() {
         return releaseRequested.minimalCompletionStage();
     }
 
     /**
-     * Sets what runs, at least once, when the hold is lost or an operator frees the lock. It runs
+     * Sets a task that runs at least once when the hold is lost or a forced release begins. It runs
      * on the loop, ahead of all callbacks, and must not block.
      */
     public void whenRevoked(Runnable watcher) {
@@ -345,7 +355,7 @@ public final class Hold {
         }
     }
 
-    /** An operator frees the lock: the hold ends at that time at the latest. Loop thread. */
+    /** Begins a forced release, which ends the hold no later than the given time. Loop thread. */
     public void force(long endNanos, String reason, Callbacks callbacks) {
         if (forcedEndNanos != null && endNanos - forcedEndNanos >= 0) {
             return;
@@ -364,7 +374,7 @@ public final class Hold {
         }
     }
 
-    /** Ends the hold at its owner's request; false if it was lost or released before. */
+    /** Ends the hold at its owner's request. Returns false if it was already lost or released. */
     public boolean startRelease() {
         while (isHeld()) {
             State before = current();
@@ -378,7 +388,7 @@ public final class Hold {
     /** Ends the hold without its owner's request. Loop thread. */
     public void lose(LossReason reason, Callbacks callbacks) {
         timer.cancel();
-        LossReason first = end(new State.Over(reason)).lost;
+        LossReason first = end(new State.Ended(reason)).lost;
         if (first != null) {
             whenRevoked.run();
             reportLoss(first, callbacks);
@@ -393,23 +403,23 @@ public final class Hold {
     /** Completes {@link #lost} if the hold was lost, without the loop's help. Any thread. */
     void reportIfLost(Callbacks callbacks) {
         LossReason reason = lossReason();
-        LossReason first = reason == null ? null : end(new State.Over(reason)).lost;
+        LossReason first = reason == null ? null : end(new State.Ended(reason)).lost;
         if (first != null && !lost.isDone()) {
             reportLoss(first, callbacks);
         }
     }
 
-    /** Ends the hold unless it is over, and returns how it ended. */
-    private State.Over end(State.Over how) {
+    /** Ends the hold unless it has already ended, and returns how it ended. */
+    private State.Ended end(State.Ended how) {
         State current = current();
         while (current instanceof State.Held) {
             current = end(current, how) ? how : current();
         }
-        return (State.Over) current;
+        return (State.Ended) current;
     }
 
     /** Returns false if another thread has changed the state. */
-    private boolean end(State held, State.Over how) {
+    private boolean end(State held, State.Ended how) {
         boolean isFirst = state.compareAndSet(held, how);
         if (isFirst && metrics != ClientMetrics.NONE) {
             metrics.held(-1);
@@ -425,7 +435,8 @@ public final class Hold {
     public void startTimer() {
         timer.cancel();
         long now = loop.nanoTime();
-        // Another thread may have found it over already, and leaves the rest to the timer.
+        // Another thread may already have seen the hold expire, and leaves the cleanup to the
+        // timer.
         State seen = current();
         Long deadline = seen instanceof State.Held held ? held.deadlineNanos : Long.valueOf(now);
         // The owner runs as soon as it is woken, and may have released the hold by now.
@@ -437,7 +448,9 @@ public final class Hold {
         }
     }
 
-    /** No extension reaches beyond the time that an operator has left. */
+    /**
+     * Returns the state for a deadline, which is capped at the end of any revocation grace period.
+     */
     private State.Held heldUntil(@Nullable Long deadlineNanos) {
         Long forcedEnd = forcedEndNanos;
         return forcedEnd != null && (deadlineNanos == null || forcedEnd - deadlineNanos <= 0)
@@ -450,7 +463,7 @@ public final class Hold {
         return current() instanceof State.Held held ? held.deadlineNanos : null;
     }
 
-    /** Sets when maxHold is over; false if the hold has ended. Loop thread. */
+    /** Sets the deadline. Returns false if the hold has ended. Loop thread. */
     public boolean setDeadline(@Nullable Long deadlineNanos) {
         State current = stateAt(loop.nanoTime());
         // Other threads can only end the hold.
@@ -463,7 +476,7 @@ public final class Hold {
         return isSet;
     }
 
-    /** The owner has released the hold: the deadline no longer matters. Loop thread. */
+    /** Cancels the deadline timer after a release. Loop thread. */
     public void cancelTimer() {
         timer.cancel();
     }

@@ -14,7 +14,7 @@ public final class Holder extends WeakReference<Object> {
     /** Null for a grant. */
     private final @Nullable String threadName;
 
-    /** As in thread dumps: virtual threads seldom have names. */
+    /** Identifies the thread in thread dumps, since virtual threads seldom have names. */
     private final long threadId;
 
     private Holder(Object holder, @Nullable String threadName, long threadId) {
@@ -42,7 +42,7 @@ public final class Holder extends WeakReference<Object> {
                 || (threadName != null && get() instanceof Thread thread && !thread.isAlive());
     }
 
-    /** Describes for the log what has happened to the hold. */
+    /** Returns a log message that says how the hold was abandoned. */
     String describeAbandoned(Hold hold) {
         return threadName != null
                 ? "thread \"%s\" (#%d) has ended without unlocking \"%s\"; unlock in a finally block"

@@ -2,20 +2,20 @@ package io.raftlock.client.internal.hold;
 
 import io.raftlock.client.LossReason;
 
-/** Who has granted a hold: a session, or this client alone. */
+/** The source of a hold: a session or, for a local hold, the client itself. */
 public interface Lender {
-    /** Whether the lock is still the holder's. Any thread. */
+    /** Whether the lease is still valid, so that the holds can be trusted. Any thread. */
     boolean isLeaseLive(long nowNanos);
 
-    /** Returns for how long it is, at least. Any thread. */
+    /** Returns how much longer the lease is guaranteed to last. Any thread. */
     long leaseLeftNanos(long nowNanos);
 
-    /** Returns why the lease is over. Any thread. */
+    /** Returns why the lease ended. Any thread. */
     LossReason leaseEnd();
 
-    /** Returns what the cluster has said of the loss, or an empty text. Any thread. */
+    /** Returns the cluster's explanation of the loss, or an empty string. Any thread. */
     String explanation(LossReason lost);
 
-    /** The hold's own time is over. */
+    /** Called when a hold reaches its own deadline. */
     void holdEnded(Hold hold, LossReason reason);
 }

@@ -1,8 +1,8 @@
 package io.raftlock.client.internal.hold;
 
 /**
- * Converts deadlines on the cluster clock to this process's clock, never too late. Owned by the
- * loop.
+ * Converts deadlines on the cluster clock to this process's clock, erring on the early side. Owned
+ * by the loop.
  *
  * <p>An answer with the cluster time {@code clock}, to a frame sent at {@code sent}, shows that the
  * cluster clock read {@code clock} at {@code sent} or later. The cluster clock runs at most 1 %
@@ -25,7 +25,10 @@ public final class LocalDeadlines {
     private boolean estimated;
     private long base;
 
-    /** Replaces the bound if it says that the cluster clock cannot have reached this time yet. */
+    /**
+     * Records that the cluster clock has reached the given time, and replaces the bound if it
+     * contradicts that.
+     */
     public void reached(long clockMillis, long nowNanos) {
         long latest = nowNanos - clockMillis * SAFE_NANOS_PER_MILLI;
         if (known && base - latest > ROUNDING_NANOS) {
@@ -43,19 +46,22 @@ public final class LocalDeadlines {
         }
     }
 
-    /** Returns the earliest end of a hold that is limited by a request sent at that time. */
-    public static long earliestEnd(long askedNanos, long maxHoldMillis) {
-        return askedNanos + maxHoldMillis * SAFE_NANOS_PER_MILLI;
+    /**
+     * Returns the earliest time at which a time limit can expire, given when its request was sent.
+     */
+    public static long earliestEnd(long firstSentNanos, long maxHoldMillis) {
+        return firstSentNanos + maxHoldMillis * SAFE_NANOS_PER_MILLI;
     }
 
     /**
      * Returns the deadline on this process's clock.
      *
-     * @param askedNanos when the request was first sent; it cannot have taken effect before
-     * @param maxHoldMillis how long the hold lasts at least, counted from the request's effect
+     * @param firstSentNanos when the request was first sent; it cannot have taken effect earlier
+     * @param maxHoldMillis the guaranteed duration of the hold, counted from when the request takes
+     *     effect
      */
-    public long localDeadline(long deadlineMillis, long askedNanos, long maxHoldMillis) {
-        long fromRequest = earliestEnd(askedNanos, maxHoldMillis);
+    public long localDeadline(long deadlineMillis, long firstSentNanos, long maxHoldMillis) {
+        long fromRequest = earliestEnd(firstSentNanos, maxHoldMillis);
         if (!known) {
             return fromRequest;
         }

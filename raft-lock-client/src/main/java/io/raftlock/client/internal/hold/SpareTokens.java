@@ -8,18 +8,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * The tokens for further takes of a cached lock, in rising order. Guarded by its {@link
+ * The tokens for further uses of a cached lock, in ascending order. Guarded by its {@link
  * CachedLock}.
  */
 public final class SpareTokens {
-    /** Half of what a log entry has: the next range should arrive before this one is used up. */
-    private static final int LOW = 2_048;
+    /**
+     * Half of a log entry's tokens, so that the next range should arrive before this one runs out.
+     */
+    private static final int RENEWAL_THRESHOLD = 2_048;
 
     private long next;
     private int left;
 
     /** The range that follows, or null. */
-    private Response.@Nullable Grant following;
+    private Response.@Nullable Grant nextRange;
 
     private boolean isRenewing;
 
@@ -33,21 +35,21 @@ public final class SpareTokens {
     }
 
     boolean isEmpty() {
-        return left == 0 && following == null;
+        return left == 0 && nextRange == null;
     }
 
     FencingToken take() {
         if (left == 0) {
-            use(Objects.requireNonNull(following, "no token is left"));
-            following = null;
+            use(Objects.requireNonNull(nextRange, "no token is left"));
+            nextRange = null;
         }
         left--;
         return new FencingToken(next++);
     }
 
-    /** Returns whether the caller has to ask for the next range: true once for each. */
+    /** Returns whether the caller must request the next range, which is true once per range. */
     boolean startRenewal() {
-        boolean isDue = left < LOW && following == null && !isRenewing;
+        boolean isDue = left < RENEWAL_THRESHOLD && nextRange == null && !isRenewing;
         isRenewing |= isDue;
         return isDue;
     }
@@ -57,7 +59,7 @@ public final class SpareTokens {
         if (range.spareTokens() <= 0 || range.firstSpare() < next + left) {
             return false;
         }
-        following = range;
+        nextRange = range;
         isRenewing = false;
         return true;
     }

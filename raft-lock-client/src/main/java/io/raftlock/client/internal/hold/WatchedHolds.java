@@ -10,12 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The holds whose owners wait to hear of a loss. Tells them if the loop does not. Any thread may
- * add and remove holds; the loss watcher checks them.
+ * The holds whose owners have asked to be notified of a loss. Notifies them if the loop fails to.
+ * Any thread may add and remove holds; the loss watcher checks them.
  */
 public final class WatchedHolds implements LossWatcher.Watch {
-    /** Each hold delays the next scan by this much, which bounds the cost of very many. */
-    private static final long REST_NANOS_PER_HOLD = TimeUnit.MICROSECONDS.toNanos(5);
+    /**
+     * Each hold delays the next scan by this much, which bounds the cost of watching many holds.
+     */
+    private static final long SCAN_DELAY_NANOS_PER_HOLD = TimeUnit.MICROSECONDS.toNanos(5);
 
     private final Loop loop;
     private final Callbacks callbacks;
@@ -45,7 +47,7 @@ public final class WatchedHolds implements LossWatcher.Watch {
         if (nowNanos - nextScanNanos < 0) {
             return nextScanNanos - nowNanos;
         }
-        nextScanNanos = nowNanos + REST_NANOS_PER_HOLD * holds.size();
+        nextScanNanos = nowNanos + SCAN_DELAY_NANOS_PER_HOLD * holds.size();
         return holds.isEmpty() ? Long.MAX_VALUE : scan();
     }
 

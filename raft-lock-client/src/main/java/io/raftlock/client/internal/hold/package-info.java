@@ -1,6 +1,6 @@
 /**
- * What is asked for, and the hold that results: its token, its deadline, and its reuse while
- * cached.
+ * The specification of an acquire, and the resulting hold: its token, its deadline, and its reuse
+ * while cached.
  */
 @NullMarked
 package io.raftlock.client.internal.hold;

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One call that acquires a lock. Owned by the loop, but any thread may give it up. Its promise gets
- * the hold, or nothing if the lock was not available.
+ * One call that acquires a lock. Owned by the loop, but any thread may give it up. Its promise
+ * completes with the hold, or empty if the lock was not available.
  */
 public final class AcquireCall extends NumberedRequest {
     private final AcquireSpec spec;
@@ -49,26 +49,27 @@ public final class AcquireCall extends NumberedRequest {
     private long precedingRelease;
     private boolean triesFirst;
 
-    /** Set before any other thread has the call. */
+    /** Set before the call is shared with other threads. */
     private @Nullable Supplier<RuntimeException> unavailable;
 
-    /** Set before any other thread has the call. */
+    /** Set before the call is shared with other threads. */
     private long begunNanos;
 
-    /** Set before any other thread has the call. */
+    /** The enclosing hold, if any. Set before the call is shared with other threads. */
     private @Nullable Hold outer;
 
     /**
-     * A timeout that the loop watches, for a caller that does not block.
+     * A timeout that the loop enforces for a caller that does not block.
      *
-     * @param failure with which the call fails, or null if it then completes without the lock
+     * @param failure creates the exception for a timeout, or null to complete without the lock
+     *     instead
      */
     public record Timeout(long deadlineNanos, @Nullable Supplier<RuntimeException> failure) {}
 
     /**
      * A recall that has overtaken its grant.
      *
-     * @param sinceNanos from when its grace period counts
+     * @param sinceNanos the start of the revocation grace period
      */
     public record EarlyRecall(Response.Recall recall, long sinceNanos) {
         private boolean endsHoldBefore(EarlyRecall other) {
@@ -97,8 +98,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * @param timeout if the loop watches it, or null if the caller does
-     * @param openCalls of the client
+     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
+     * @param openCalls the client's open calls
      */
     public AcquireCall(
             AcquireSpec spec,
@@ -116,12 +117,12 @@ public final class AcquireCall extends NumberedRequest {
         this.openCalls = openCalls;
     }
 
-    /** Begins the acquire that waits in the cluster for the local queue of this call. */
+    /** Creates the proxy that waits in the cluster on behalf of this call's local queue. */
     public AcquireCall proxy(long owner, CallPromise<Optional<Hold>> result) {
         AcquireCall proxy =
                 new AcquireCall(
                         spec.proxy(owner), WaitMode.LIMITED, result, null, roundTrip, openCalls);
-        // Each proxy has a caller that is within the limit.
+        // The limit is ignored, because each proxy stands for a caller that was admitted.
         boolean unused = openCalls.add(proxy);
         return proxy;
     }
@@ -134,7 +135,7 @@ public final class AcquireCall extends NumberedRequest {
         return spec.lock().name();
     }
 
-    /** Returns what was asked for. */
+    /** Returns the lock request. */
     public LockRequest lock() {
         return spec.lock();
     }
@@ -143,7 +144,7 @@ public final class AcquireCall extends NumberedRequest {
         return spec.lock().owner();
     }
 
-    /** Whether the call is by that owner, for one of these locks. */
+    /** Whether the call has the given owner and requests any of the given locks. */
     public boolean overlaps(long owner, List<LockName> names) {
         return owner == owner() && !Collections.disjoint(names, lock().names());
     }
@@ -152,7 +153,7 @@ public final class AcquireCall extends NumberedRequest {
         return spec.detached() != null;
     }
 
-    /** Returns the read hold that the call upgrades, or null if it is no upgrade. */
+    /** Returns the read hold that the call upgrades, or null if it is not an upgrade. */
     public @Nullable Hold readHold() {
         return readHold;
     }
@@ -176,7 +177,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Sets how the acquire follows releases that were not awaited, before it gets a number.
+     * Records which async releases precede this acquire. Called before it is numbered.
      *
      * @param release the sequence number of the latest one, or 0 if none is outstanding
      * @param asTry whether it is sent as a try, although its caller waits
@@ -200,7 +201,10 @@ public final class AcquireCall extends NumberedRequest {
         return openCalls.metrics();
     }
 
-    /** Keeps a recall for the grant. Of several, the one that ends the hold first counts. */
+    /**
+     * Stores a recall until the grant arrives. If there are several, keeps the one that ends the
+     * hold first.
+     */
     public void recalledEarly(EarlyRecall next) {
         EarlyRecall kept = earlyRecall();
         if (kept == null || next.endsHoldBefore(kept)) {
@@ -208,7 +212,7 @@ public final class AcquireCall extends NumberedRequest {
         }
     }
 
-    /** Returns null if the acquire was not recalled under its present number. */
+    /** Returns null if the acquire was not recalled under its current number. */
     public @Nullable EarlyRecall earlyRecall() {
         return earlyRecall != null && earlyRecall.recall.number() == number() ? earlyRecall : null;
     }
@@ -233,7 +237,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Starts the timeout if the loop watches it.
+     * Starts the timeout if the loop enforces it.
      *
      * @param afterTimeout cancels the acquire, which may have been granted or may still be
      */
@@ -248,8 +252,9 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * The caller's time is up. A try gets a grace period while its first answer may still arrive:
-     * the time limits the wait in the queue, and a free lock has none.
+     * Handles the caller's timeout. A try gets a <i>response grace period</i> while its first
+     * response may still arrive, because the timeout only limits queueing and a free lock should
+     * still be acquired.
      */
     public void timedOut(Loop loop) {
         if (!inGracePeriod && failure() == null && isFirstAnswerDue()) {
@@ -265,14 +270,14 @@ public final class AcquireCall extends NumberedRequest {
         return stage == Stage.REQUESTED && in != null && in.hasLeader();
     }
 
-    /** The lock is taken, and the acquire waits in its queue. */
+    /** Called when the acquire is queued because the lock is held. */
     public void queued() {
         if (inGracePeriod && !isBehindRelease()) {
             end();
         }
     }
 
-    /** The lock is taken, and the acquire waits in this client. */
+    /** Called when the acquire waits in a local queue because the lock is held. */
     public void queuedLocally(long nowNanos) {
         stage = Stage.QUEUED;
         queuedLocallyNanos = nowNanos;
@@ -310,7 +315,7 @@ public final class AcquireCall extends NumberedRequest {
         return in != null && in.isBehindRelease(this);
     }
 
-    /** Sets how the call fails if its time is up and the cluster has not said why. */
+    /** Sets the exception for a timeout at which the lock is not known to be held. */
     public void failIfUnavailable(Supplier<RuntimeException> exception) {
         unavailable = exception;
     }
@@ -348,9 +353,9 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * Any thread.
+     * Gives up the call. Returns false if it was already settled. Any thread.
      *
-     * @param why as the caller sees it
+     * @param why the outcome as the caller sees it
      */
     public boolean giveUp(ClientMetrics.Outcome why) {
         boolean isFirst = promise.giveUp();
@@ -360,12 +365,12 @@ public final class AcquireCall extends NumberedRequest {
         return isFirst;
     }
 
-    /** Gives up a proxy; false if it was settled before. */
+    /** Gives up a proxy. Returns false if it was already settled. */
     public boolean abandon() {
         return giveUp(ClientMetrics.Outcome.CANCELLED);
     }
 
-    /** The caller begins to wait. */
+    /** Records when the caller began to wait. */
     void begin(long nowNanos) {
         begunNanos = nowNanos;
     }
@@ -374,12 +379,14 @@ public final class AcquireCall extends NumberedRequest {
         return begunNanos;
     }
 
-    /** Whether long waits are the rule: for a latch, or as a candidate of an election. */
+    /** Whether a long wait is expected, as for a latch or an election candidate. */
     boolean isPatient() {
         return options().isPatient || spec.lock().mode().kind() == LockMode.Kind.LATCH;
     }
 
-    /** Whether the call has waited in the queue for that long, and nobody was warned of it. */
+    /**
+     * Whether the call has been queued for at least the threshold, and no warning was logged yet.
+     */
     public boolean isLongWait(long nowNanos, long thresholdNanos) {
         return !hasWarned
                 && stage == Stage.QUEUED
@@ -400,7 +407,7 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * The caller no longer wants the lock. Loop thread.
+     * Starts cancelling an acquire that its caller no longer wants. Loop thread.
      *
      * @return the cancel to send, or null if it was returned before or nothing is left to cancel
      */
@@ -412,7 +419,7 @@ public final class AcquireCall extends NumberedRequest {
         return cancel;
     }
 
-    /** Returns how often the acquire was sent again under a new number before. */
+    /** Counts a resubmission under a new number, and returns the previous count. */
     public int countResubmission() {
         return resubmissions++;
     }
@@ -422,8 +429,8 @@ public final class AcquireCall extends NumberedRequest {
     }
 
     /**
-     * While the cancel waits for a free slot, this acquire may be what occupies it, so it is still
-     * sent again.
+     * Whether the cancel has been sent. Until then the acquire is still resent, because it may
+     * occupy the slot that the cancel is waiting for.
      */
     @Override
     boolean isSuperseded() {

@@ -4,8 +4,8 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
 /**
- * Cancels an acquire that its caller no longer wants, whether it waits, holds, or has yet to
- * arrive.
+ * Cancels an acquire that its caller no longer wants, whether it is queued, granted or still in
+ * transit.
  */
 public final class CancelCall extends NumberedRequest {
     private final AcquireCall acquire;

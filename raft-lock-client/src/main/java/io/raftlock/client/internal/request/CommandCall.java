@@ -9,15 +9,15 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
 /**
- * A request that acquires nothing and concerns no hold. Its promise gets the answer, even a
- * refusal.
+ * A request that acquires nothing and concerns no hold. Its promise completes with the response,
+ * even if that is a refusal.
  */
 public final class CommandCall extends NumberedRequest {
     private final LockName name;
     private final Factory factory;
     private final CallPromise<Response> promise;
 
-    /** Makes the request once it has a session and a number. */
+    /** Creates the request once it has a session and a number. */
     public interface Factory {
         Request create(SessionId session, long number, long answeredUpTo);
     }
@@ -32,7 +32,7 @@ public final class CommandCall extends NumberedRequest {
         return promise;
     }
 
-    /** The session has ended, and with it the way to learn the outcome. */
+    /** Fails the call because its session has ended. If it was sent, its outcome is unknown. */
     public void lost(LossReason reason, String explanation) {
         if (wasSent()) {
             promise.fail(() -> Errors.commandUnconfirmed(name));

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Asks the leader for holders of locks. This changes nothing and needs no session, so each request
- * is sent on every new connection until it is answered. Owned by the loop.
+ * Sends lock queries to the leader. They are read-only and need no session, so each is sent on
+ * every new connection until it is answered. Owned by the loop.
  */
 public final class DescribeCalls {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,9 +41,10 @@ public final class DescribeCalls {
     }
 
     /**
-     * One question about a lock.
+     * One query about a lock.
      *
-     * @param reader returns what the answer says, or null if it answers something else
+     * @param reader extracts the result from a response, or returns null for a response of another
+     *     type
      */
     public record DescribeCall<T>(
             LockName name,
@@ -58,7 +59,7 @@ public final class DescribeCalls {
             loop.submit(promise, cause -> promise.fail(() -> Errors.internalError(cause)), step);
         }
 
-        /** Completes the call if that is an answer. */
+        /** Completes the call if the response has the expected type, and returns whether it did. */
         boolean read(Response response) {
             T found = reader.apply(response);
             return found != null && promise.complete(Optional.of(found));
@@ -77,7 +78,7 @@ public final class DescribeCalls {
                 promise);
     }
 
-    /** Asks for an answer that needs a leader and a majority, whatever it says. */
+    /** Returns a query that only checks that there is a leader with a majority. */
     public static DescribeCall<LockInfo> ping(CallPromise<Optional<LockInfo>> promise) {
         return holder(PINGED, promise);
     }
@@ -107,7 +108,7 @@ public final class DescribeCalls {
                 });
     }
 
-    /** Whatever the step throws is reported to the caller. */
+    /** Runs the step, and fails the call if it throws. */
     private void runOrFail(DescribeCall<?> call, Runnable step) {
         try {
             step.run();
@@ -117,7 +118,7 @@ public final class DescribeCalls {
         }
     }
 
-    /** The caller has given up. */
+    /** Drops a query whose caller has given up. */
     public void giveUp(DescribeCall<?> call) {
         open.remove(call);
     }
@@ -126,14 +127,14 @@ public final class DescribeCalls {
         List.copyOf(open).forEach(call -> runOrFail(call, () -> send(call)));
     }
 
-    /** The cluster does not serve this client. */
+    /** Fails all open queries because the cluster has rejected this client. */
     public void refused(Response.Refused refused) {
         List<DescribeCall<?>> failed = List.copyOf(open);
         open.clear();
         failed.forEach(call -> call.promise.fail(() -> Errors.refusal(call.name, refused)));
     }
 
-    /** The client is closed. */
+    /** Fails all open queries because the client is closed. */
     public void end() {
         open.forEach(call -> call.promise.fail(Errors::closed));
         open.clear();

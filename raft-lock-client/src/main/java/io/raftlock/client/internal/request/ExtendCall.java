@@ -12,8 +12,8 @@ import io.raftlock.protocol.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets another end for a hold. Until the cluster answers, the hold ends at the earlier of the old
- * and the new end, whichever of them the cluster has. Its promise fails if the hold has ended.
+ * Sets a new deadline for a hold. Until the response arrives, the cluster may have either deadline,
+ * so the client uses the earlier one. The promise fails if the hold has ended.
  */
 public final class ExtendCall extends NumberedRequest {
     private final Hold hold;
@@ -43,7 +43,10 @@ public final class ExtendCall extends NumberedRequest {
         promise.fail(() -> hold.lostException(reason));
     }
 
-    /** The request is about to be sent, and can take effect from now on. */
+    /**
+     * Applies the new deadline if it is earlier. Called just before sending, since the request can
+     * take effect from then on.
+     */
     public void begin(long nowNanos) {
         oldDeadline = hold.deadlineNanos();
         long earliest = LocalDeadlines.earliestEnd(nowNanos, holdMillis);
@@ -52,7 +55,10 @@ public final class ExtendCall extends NumberedRequest {
         }
     }
 
-    /** The request had no effect. Returns false if the hold has ended meanwhile. */
+    /**
+     * Restores the old deadline and fails the call. Returns false instead if the hold has ended in
+     * the meantime.
+     */
     public boolean refused(Response.Refused refused) {
         boolean isHeld = hold.setDeadline(oldDeadline);
         if (isHeld) {

@@ -34,18 +34,18 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     public interface Session {
         void answered(NumberedRequest request, Response response, long sentNanos);
 
-        /** The caller has given up: whatever its acquire gets must be released. */
+        /**
+         * Cancels an acquire whose caller has given up, and releases anything that it is granted.
+         */
         void giveUp(AcquireCall call);
 
-        /** Takes a command back; false if it was sent. */
+        /** Withdraws a command. Returns false if it was already sent. */
         boolean withdraw(CommandCall call);
 
-        /** Whether the client is connected to a node that has shown that it leads. */
+        /** Whether the client is connected to a node that has proved to be the leader. */
         boolean hasLeader();
 
-        /**
-         * Whether an earlier release of one of the call's locks was not awaited and is outstanding.
-         */
+        /** Whether an earlier async release of one of the call's locks is outstanding. */
         boolean isBehindRelease(AcquireCall call);
     }
 
@@ -58,7 +58,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
     }
 
     private void clientFailed(Throwable cause) {
-        tellCaller(
+        failCaller(
                 cause,
                 () -> wasSent() ? Errors.failedAfterSending(cause) : Errors.internalError(cause));
     }
@@ -106,7 +106,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
 
     /**
      * Whether a frame sent at that time may have had the current number. An acquire that is sent
-     * again under a new number must not take late answers to the old one for its own.
+     * again under a new number must ignore late responses to the old one.
      */
     public final boolean wasSentBy(long sentNanos) {
         return wasSent() && sentNanos - firstSentNanos >= 0;
@@ -134,7 +134,7 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         answered = true;
     }
 
-    /** Returns how often the request was put off before. */
+    /** Counts a retry, and returns the previous count. */
     final int countRetry() {
         return retries++;
     }
@@ -153,18 +153,18 @@ public abstract sealed class NumberedRequest implements LeaderLink.ResponseHandl
         }
     }
 
-    /** Handles an exception thrown by the client's own code: the caller is told. */
+    /** Reports an exception from the client's own code to the caller. */
     final void failed(Throwable thrown) {
         LOG.warn("a call ended with an internal error of the client", thrown);
-        if (tellCaller(thrown, () -> Errors.internalError(thrown))
+        if (failCaller(thrown, () -> Errors.internalError(thrown))
                 && this instanceof AcquireCall call
                 && session != null) {
             session.giveUp(call);
         }
     }
 
-    /** Returns whether a caller was still waiting. */
-    private boolean tellCaller(Throwable cause, Supplier<RuntimeException> failure) {
+    /** Fails the caller's promise, and returns whether the caller was still waiting. */
+    private boolean failCaller(Throwable cause, Supplier<RuntimeException> failure) {
         if (this instanceof ReleaseCall release) {
             return release.promise().fail(() -> Errors.releaseFailed(release.hold().name(), cause));
         }

@@ -9,9 +9,9 @@ import io.raftlock.protocol.LockMode;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The calls of a client that wait for locks: limits and measures them. Any thread. */
+/** Limits and measures a client's pending acquires. For use by any thread. */
 public final class OpenCalls {
-    /** Calls of one client that may wait at the same time. */
+    /** The maximum number of pending acquires per client. */
     public static final int MAX = 100_000;
 
     private final Loop loop;
@@ -27,7 +27,7 @@ public final class OpenCalls {
         return metrics;
     }
 
-    /** Begins a call; false if there are too many. */
+    /** Counts a new call. Returns false if that exceeds the limit. */
     public boolean add(AcquireCall call) {
         if (isMeasured(call)) {
             call.begin(loop.nanoTime());
@@ -52,12 +52,14 @@ public final class OpenCalls {
         return thrown instanceof LockRefusedException || thrown instanceof IllegalArgumentException;
     }
 
-    /** Whether the time tells something: some calls wait for as long as their program runs. */
+    /**
+     * Whether the wait is measured. Calls that may wait for the life of the application are not.
+     */
     private boolean isMeasured(AcquireCall call) {
         return metrics != ClientMetrics.NONE && !call.isPatient();
     }
 
-    /** Measures a hold from now on; call this before anybody has it. */
+    /** Starts measuring a hold. Must be called before its owner receives it. */
     void measure(Hold hold) {
         if (metrics != ClientMetrics.NONE && hold.mode().kind() != LockMode.Kind.LATCH) {
             hold.measure(metrics);

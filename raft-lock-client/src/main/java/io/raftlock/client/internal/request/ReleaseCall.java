@@ -18,11 +18,11 @@ public final class ReleaseCall extends NumberedRequest {
     private final @Nullable Reservation reservation;
     private boolean isAsync;
 
-    /** What is to take the place of the hold. */
+    /** The reservation that replaces a detached hold. */
     public record Reservation(long millis, long secret) {}
 
     /**
-     * @param reservation null to leave the lock to others
+     * @param reservation null for an ordinary release
      */
     public ReleaseCall(Hold hold, CallPromise<Hold> promise, @Nullable Reservation reservation) {
         this.hold = hold;
@@ -35,7 +35,7 @@ public final class ReleaseCall extends NumberedRequest {
         return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
     }
 
-    /** Returns a release whose caller goes on at once, and may acquire next. */
+    /** Returns a release whose caller returns at once, and may follow it with an acquire. */
     public static ReleaseCall async(Hold hold, CallPromise<Hold> promise) {
         ReleaseCall call = new ReleaseCall(hold, promise, null);
         call.isAsync = true;

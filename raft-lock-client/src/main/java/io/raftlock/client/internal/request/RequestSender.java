@@ -34,14 +34,14 @@ public final class RequestSender {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_DOUBLINGS = 6;
 
-    /** Longer than a silent node is waited for. */
+    /** How long to wait for a response before resending. Exceeds the timeout for a silent node. */
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Loop loop;
     private final LeaderLink link;
     private final RandomGenerator random;
 
-    /** The requests in flight, each at its number modulo the length. */
+    /** The requests in flight, indexed by request number modulo the length. */
     private final @Nullable NumberedRequest[] inFlight = new NumberedRequest[SLOTS];
 
     /** Acquires that have not been sent. */
@@ -52,7 +52,7 @@ public final class RequestSender {
 
     private final ReleasePacing pacing = new ReleasePacing();
 
-    /** Sends a release that no other request has taken along. */
+    /** Sends a lingering release if no other request flushes it first. */
     private Loop.Timer linger = Loop.Timer.NONE;
 
     private long lastNumber;
@@ -62,15 +62,14 @@ public final class RequestSender {
     private @Nullable SessionId session;
 
     /**
-     * Distinguishes connections: after an attach everything has been sent again, and delayed
-     * retries are obsolete.
+     * Counts attaches. Each one resends all requests, which makes earlier delayed retries obsolete.
      */
     private long attachments;
 
     private boolean isCheckScheduled;
 
     /**
-     * @param usedNumbers numbers from 1 to this one are not used
+     * @param usedNumbers the highest request number already used; numbering continues after it
      */
     public RequestSender(Loop loop, LeaderLink link, RandomGenerator random, long usedNumbers) {
         this.loop = loop;
@@ -85,7 +84,7 @@ public final class RequestSender {
         return lastNumber;
     }
 
-    /** The connection is attached to the session. */
+    /** Sends all pending requests once a connection is attached to the session. */
     public void attached(SessionId to) {
         session = to;
         attachments++;
@@ -93,7 +92,7 @@ public final class RequestSender {
         sendWaiting();
     }
 
-    /** The connection is lost, and all answers on the way with it. */
+    /** Stops sending because the connection is lost, along with all responses in transit. */
     public void detached() {
         session = null;
     }
@@ -151,7 +150,7 @@ public final class RequestSender {
         return urgent.remove(call);
     }
 
-    /** The request has its answer or no longer needs one. */
+    /** Frees the slot of a request that has its response or no longer needs one. */
     public void settle(NumberedRequest request) {
         if (request.isAnswered()) {
             return;
@@ -164,7 +163,7 @@ public final class RequestSender {
         sendWaiting();
     }
 
-    /** The node is busy: retries later, and keeps the reason in case the caller gives up. */
+    /** Schedules a retry for a busy node, and records the reason in case the caller gives up. */
     public void retryBusy(NumberedRequest request, String reason) {
         link.busy(reason);
         retry(request);
@@ -297,7 +296,10 @@ public final class RequestSender {
         }
     }
 
-    /** A single answer may be lost while others arrive and the connection seems healthy. */
+    /**
+     * Schedules a check for overdue responses. One may be lost while others arrive and the
+     * connection seems healthy.
+     */
     private void scheduleCheck() {
         if (!isCheckScheduled) {
             isCheckScheduled = true;

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
  * any thread may read it.
  */
 public final class RoundTrip {
-    /** How much a try may always exceed its time while it waits for its first answer. */
+    /** The minimum response grace period; see {@link #graceNanos}. */
     private static final long SHORTEST_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     public static final long LONGEST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The first answers in a process are slow, because classes are still being loaded. */
-    private static final int FIRST_ANSWERS = 8;
+    private static final int WARM_UP_ANSWERS = 8;
 
     private final Loop loop;
     private volatile long usualNanos;
@@ -31,8 +31,8 @@ public final class RoundTrip {
     }
 
     /**
-     * An answer has arrived. A late one hardly changes the usual time: a pause of the leader or of
-     * this process does not predict the next answer.
+     * Records a response time. An outlier barely raises the usual time, because a pause of the
+     * leader or of this process does not predict the next response.
      */
     void answered(long sentNanos) {
         long latest = loop.nanoTime() - sentNanos;
@@ -48,13 +48,13 @@ public final class RoundTrip {
         slowestNanos = Math.max(latest, slowestNanos - slowestNanos / 32);
         if (!isWarm) {
             answers++;
-            isWarm = answers > FIRST_ANSWERS;
+            isWarm = answers > WARM_UP_ANSWERS;
         }
     }
 
     /**
-     * Returns how a try should wait. If its time is shorter than an answer usually takes, it does
-     * not queue: the lock would be granted to a caller who has left.
+     * Returns how a try should wait. If its timeout is shorter than an answer usually takes, it
+     * does not queue: the lock would be granted to a caller who has given up.
      */
     public AcquireCall.WaitMode waitModeFor(long nanos) {
         return isWarm && nanos < usualNanos
@@ -62,7 +62,10 @@ public final class RoundTrip {
                 : AcquireCall.WaitMode.LIMITED;
     }
 
-    /** Returns how much a try may exceed its time while it waits for its first answer. */
+    /**
+     * Returns the response grace period: how long a try may wait past its timeout for its first
+     * response.
+     */
     long graceNanos() {
         long slowest = slowestNanos;
         return Math.min(LONGEST_GRACE_NANOS, Math.max(SHORTEST_GRACE_NANOS, slowest + slowest / 4));

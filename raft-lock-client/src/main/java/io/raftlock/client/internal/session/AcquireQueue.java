@@ -11,12 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The acquires of a session that wait in the queues of their locks, as far as known. Owned by the
- * loop.
- */
+/** A session's acquires that are known to be queued in the cluster. Owned by the loop. */
 final class AcquireQueue {
-    /** By number, in the order in which keep-alives ask about them. */
+    /** Keyed by request number, in the order in which keep-alives ask about them. */
     private final Map<Long, AcquireCall> calls = new LinkedHashMap<>();
 
     void add(AcquireCall call) {
@@ -47,8 +44,8 @@ final class AcquireQueue {
      * Returns the acquires that the next keep-alive asks about; if there are too many for one, they
      * take turns.
      */
-    List<Long> nextPending(int most) {
-        int count = Math.min(calls.size(), most);
+    List<Long> nextPending(int limit) {
+        int count = Math.min(calls.size(), limit);
         List<Long> numbers = new ArrayList<>(count);
         Iterator<Long> oldest = calls.keySet().iterator();
         while (numbers.size() < count) {

@@ -24,11 +24,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * The outstanding releases whose callers have not waited, and the calls that wait for them instead.
- * Owned by the loop; any thread may {@link #tryStart} a release.
+ * Tracks outstanding async releases, and the calls that are deferred until they finish. Owned by
+ * the loop; any thread may {@link #tryStart} a release.
  */
 public final class AsyncReleases {
-    /** Beyond it, callers wait for their releases. */
+    /** The limit beyond which releases become synchronous. */
     public static final int MAX_OUTSTANDING = 1_024;
 
     private static final ClientLog LOG = new ClientLog(AsyncReleases.class);
@@ -43,7 +43,7 @@ public final class AsyncReleases {
 
     private final Map<Long, List<Hold>> byOwner = new HashMap<>();
 
-    /** By their calls, the oldest first. */
+    /** Keyed by call, oldest first. */
     private final Map<Object, Deferred> deferred = new LinkedHashMap<>();
 
     private long lastSequence;
@@ -77,7 +77,7 @@ public final class AsyncReleases {
                         send.accept(release.call);
                     });
         } catch (RejectedExecutionException closed) {
-            // The caller's own attempt tells it so.
+            // The caller falls back to a synchronous release, which reports the closed client.
             slots.release();
             return false;
         }
@@ -105,7 +105,7 @@ public final class AsyncReleases {
         return !isEmpty() && outstanding.iterator().next().sequence <= sequence;
     }
 
-    /** Whether a release up to that sequence number is outstanding, of one of these locks. */
+    /** Whether any of the given locks has an outstanding release up to that sequence number. */
     boolean isOutstanding(long sequence, List<LockName> names) {
         return isOutstanding(sequence)
                 && outstanding.stream()
@@ -115,7 +115,7 @@ public final class AsyncReleases {
                                         !Collections.disjoint(release.call.hold().names(), names));
     }
 
-    /** Returns the holds of that owner that the cluster may still have. */
+    /** Returns the owner's holds whose releases are outstanding. */
     List<Hold> of(long owner) {
         return isEmpty() ? List.of() : byOwner.getOrDefault(owner, List.of());
     }
@@ -132,12 +132,12 @@ public final class AsyncReleases {
         }
     }
 
-    /** The call no longer waits here, if it did. */
+    /** Drops the call's deferred step, if any. */
     public void giveUp(Object call) {
         deferred.remove(call);
     }
 
-    /** The client has failed, and so have the calls that wait here. */
+    /** Drops all deferred steps after an internal failure, which also fails their calls. */
     void dropDeferred() {
         deferred.clear();
     }

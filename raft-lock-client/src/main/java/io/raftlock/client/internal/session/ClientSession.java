@@ -62,28 +62,28 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     /** The owner of the session. */
     interface Keeper {
         /**
-         * The cluster has counted a frame as a sign of life, which extends the lease unless it is
-         * over.
+         * Called when the cluster has confirmed the session, which extends the lease unless it has
+         * run out.
          */
         void confirmed(ClientSession session);
 
-        /** A call waits for a lock. */
+        /** Called when an acquire is queued in the cluster. */
         void queued(ClientSession session);
 
-        /** An owner has lost a hold, and may not know. */
+        /** Called when a hold is lost, which its owner may not have noticed yet. */
         void holdLost(Hold hold);
 
         /**
-         * The session has ended.
+         * Called when the session has ended.
          *
-         * @param explanation of the cluster, for people; empty if it gave none
+         * @param explanation the cluster's human-readable explanation, or empty
          */
         void lost(ClientSession session, LossReason reason, String explanation);
     }
 
     /**
-     * @param usedNumbers numbers up to this one are not used: late messages may refer to requests
-     *     of the previous session
+     * @param usedNumbers the highest request number already used. Numbers are not reused, because
+     *     late messages may refer to requests of the previous session
      */
     ClientSession(
             ClientContext context,
@@ -114,7 +114,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return secret;
     }
 
-    /** Any thread. */
+    /** Returns the id, or empty until the cluster has opened the session. Any thread. */
     public Optional<SessionId> id() {
         return Optional.ofNullable(opened).map(Opened::id);
     }
@@ -133,7 +133,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return current == null || generation.hasFailed() ? 0 : current.lease.leftNanos(nowNanos);
     }
 
-    /** The end of a session ends its lease before its holds, which must agree on the reason. */
+    /**
+     * Returns why the lease ended. An ending session expires its lease before its holds, and both
+     * must report the same reason.
+     */
     @Override
     public LossReason leaseEnd() {
         return Objects.requireNonNullElse(ended(), LossReason.LEASE_RAN_OUT);
@@ -167,7 +170,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
                 : current.lease.suspectInNanos(nowNanos);
     }
 
-    /** The cluster has opened the session for the current connection. */
+    /** Starts the lease once the cluster has opened the session on the current connection. */
     void opened(SessionId id, long ttlNanos, long sentNanos) {
         opened = new Opened(id, new Lease(ttlNanos, sentNanos));
     }
@@ -200,7 +203,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return sender.isAttached();
     }
 
-    /** Any thread. */
+    /** Returns the session's lock cache. Any thread. */
     public LockCache cache() {
         return holds.cache();
     }
@@ -234,7 +237,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
         Hold hold = call.hold();
         if (hold.cached() != null && holds.uncached(hold.number()) != hold) {
-            // The cluster would take the new end for that of the lock's next use.
+            // The cluster would apply the new deadline to the next use of the cached lock.
             call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
             return;
         }
@@ -280,12 +283,14 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         return holds.numbers();
     }
 
-    /** Returns the calls that wait, for a lock or for the cluster. */
+    /** Returns the acquires that are waiting for a lock or for the cluster. */
     public List<AcquireCall> waitingCalls() {
         return acquires.waiting();
     }
 
-    /** Cancels the take-ups whose callers have not got their grants, and fails those callers. */
+    /**
+     * Cancels the take-ups whose callers have not received their grants, and fails those callers.
+     */
     public void cancelTakeUps() {
         for (AcquireCall call : acquires.waiting()) {
             if (call.isTakeUp()) {
@@ -313,7 +318,10 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         answers.answered(request, response, sentNanos);
     }
 
-    /** The session was alive when that frame arrived, which was after it was sent. */
+    /**
+     * Extends the lease from the send time of a confirmed frame. This is safe because the session
+     * was still alive when the frame arrived.
+     */
     void confirm(long sentNanos) {
         Opened current = opened;
         if (current != null) {
@@ -338,19 +346,19 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** Whether an owner in this client holds the lock, or may get it. */
+    /** Whether an owner in this client holds the lock, or is waiting for it. */
     public boolean isUsing(LockName name) {
         return holds.include(name)
                 || waitingCalls().stream().anyMatch(call -> call.lock().names().contains(name));
     }
 
-    /** A hold was lost. */
+    /** Reports a lost hold to the keeper, and fails any upgrade that depends on it. */
     void holdLost(Hold hold) {
         keeper.holdLost(hold);
         acquires.holdEnded(hold);
     }
 
-    /** The cluster ended a hold that its owner did not release. */
+    /** Handles a hold that the cluster ended without a release by its owner. */
     void holdEnded(long number, LossReason reason) {
         Hold hold = holds.remove(number);
         if (hold != null) {
@@ -429,7 +437,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** For logs. */
+    /** Returns the session id for log messages. */
     @Override
     public String toString() {
         return id().map(SessionId::toString).orElse("(not open yet)");

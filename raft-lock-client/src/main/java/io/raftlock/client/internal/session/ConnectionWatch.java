@@ -21,12 +21,12 @@ final class ConnectionWatch {
     private final Supplier<String> failures;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean isInterrupted;
-    private boolean isAsking;
+    private boolean isProbing;
     private boolean isClosed;
 
     /**
-     * @param toleranceNanos after which an interruption is reported
-     * @param failures names the nodes, and why they do not serve
+     * @param toleranceNanos how long an interruption lasts before it is reported
+     * @param failures describes the nodes and the last failure of each
      */
     ConnectionWatch(
             Loop loop,
@@ -41,7 +41,7 @@ final class ConnectionWatch {
         this.failures = failures;
     }
 
-    /** No leader serves the client. */
+    /** Records that no leader serves the client. */
     void interrupted() {
         if (!isInterrupted && !isClosed) {
             isInterrupted = true;
@@ -50,19 +50,20 @@ final class ConnectionWatch {
     }
 
     /**
-     * A node answers, and there is no session that would show whether it leads.
+     * Probes for a leader when a node is connected but there is no session to reveal whether it is
+     * the leader.
      *
-     * @param ask sends a question until a leader answers
+     * @param ask sends a query, and repeats it until a leader responds
      */
     void askForLeader(Consumer<DescribeCalls.DescribeCall<?>> ask) {
-        if (isInterrupted && !isAsking && !isClosed) {
-            isAsking = true;
+        if (isInterrupted && !isProbing && !isClosed) {
+            isProbing = true;
             ask.accept(DescribeCalls.ping(CallPromise.withCallback(this::leaderAnswered)));
         }
     }
 
     private void leaderAnswered() {
-        isAsking = false;
+        isProbing = false;
         served();
     }
 
@@ -73,7 +74,7 @@ final class ConnectionWatch {
         }
     }
 
-    /** A leader has answered. */
+    /** Records that a leader has responded. */
     void served() {
         if (isClosed) {
             return;
@@ -86,7 +87,7 @@ final class ConnectionWatch {
         }
     }
 
-    /** No node confirms the session, though one may be connected. */
+    /** Reports that no node is confirming the session, though one may be connected. */
     void suspect(Duration left) {
         timer.cancel();
         isInterrupted = true;
@@ -94,13 +95,13 @@ final class ConnectionWatch {
         events.suspect(left);
     }
 
-    /** A node confirms the session again. */
+    /** Reports that a suspect session has been confirmed again. */
     void recovered() {
         served();
         events.recovered();
     }
 
-    /** The client is closed, and reports nothing more. */
+    /** Stops reporting when the client is closed. */
     void close() {
         isClosed = true;
         timer.cancel();

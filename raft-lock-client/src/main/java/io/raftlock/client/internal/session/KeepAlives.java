@@ -16,16 +16,16 @@ import java.util.function.Consumer;
 /** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
 final class KeepAlives {
     /**
-     * With fewer, a late keep-alive would make the session suspect, which it is after a third of
-     * its TTL.
+     * A session becomes suspect after a third of its TTL, so with fewer keep-alives a late one
+     * would make it suspect.
      */
     private static final int KEEP_ALIVES_PER_TTL = 4;
 
     private static final long LONGEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * While calls wait for locks. The next keep-alive detects a leader that has vanished, and the
-     * first one to the next leader returns the grants whose pushes were lost.
+     * The rate while calls are queued. The next keep-alive detects a leader that has vanished, and
+     * the first one to the next leader returns the grants whose pushes were lost.
      */
     private static final int KEEP_ALIVES_PER_TTL_IN_QUEUE = 6;
 
@@ -58,7 +58,7 @@ final class KeepAlives {
         timer.cancel();
     }
 
-    /** A call has begun to wait for a lock: the next keep-alive may be due sooner. */
+    /** Brings the next keep-alive forward, if necessary, when a call is queued. */
     void queued(ClientSession session) {
         if (dueNanos - loop.nanoTime() > periodInQueueNanos) {
             schedule(session);
@@ -105,7 +105,10 @@ final class KeepAlives {
         askAll(session, pages.subList(1, pages.size()));
     }
 
-    /** The cluster repeats only its latest forced releases, so there may have been more. */
+    /**
+     * Asks about all holds if the response may be incomplete, since the cluster repeats only its
+     * latest forced releases.
+     */
     private void checkHolds(ClientSession session, Response.KeptAlive kept) {
         if (kept.gone().size() >= InternalLimits.FORCED_RELEASES_KEPT) {
             askAll(session, session.limits().pages(session.heldNumbers()));

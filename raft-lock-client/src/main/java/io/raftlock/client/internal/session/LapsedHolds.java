@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds whose time is over by this client's clock, and that the cluster may still have: its clock
- * ends them later, and stands still while there is no leader. Owned by the loop.
+ * Holds that have expired by this client's clock but may still exist in the cluster. The cluster
+ * clock expires them later, and stops while there is no leader. Owned by the loop.
  */
 final class LapsedHolds {
-    /** By the numbers of their acquires, the oldest loss first. */
+    /** Keyed by acquire number, oldest loss first. */
     private final Map<Long, Hold> byNumber = new LinkedHashMap<>();
 
     private final Map<Long, List<Hold>> byOwner = new HashMap<>();
@@ -24,7 +24,7 @@ final class LapsedHolds {
         byOwner.computeIfAbsent(hold.owner(), owner -> new ArrayList<>(1)).add(hold);
     }
 
-    /** The cluster no longer has the hold, or is asked to release it. */
+    /** Forgets a hold that the cluster has ended or is being asked to release. */
     void remove(long number) {
         Hold hold = byNumber.isEmpty() ? null : byNumber.remove(number);
         if (hold != null) {
@@ -37,7 +37,7 @@ final class LapsedHolds {
         }
     }
 
-    /** Returns those that the call's owner had of the locks that it asks for. */
+    /** Returns the lapsed holds of the call's owner on any of the requested locks. */
     List<Hold> blocking(AcquireCall call) {
         List<Hold> holds = byOwner.isEmpty() ? null : byOwner.get(call.owner());
         return holds == null
@@ -46,7 +46,7 @@ final class LapsedHolds {
     }
 
     /** Returns the numbers of the oldest ones. */
-    List<Long> numbers(int most) {
-        return byNumber.keySet().stream().limit(most).toList();
+    List<Long> numbers(int max) {
+        return byNumber.keySet().stream().limit(max).toList();
     }
 }

@@ -4,8 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How long a session lives for certain, by this process's clock. Any thread may query it. The first
- * one that finds the lease expired makes that final, so that no thread sees it live again.
+ * The period for which the client may trust its session and holds, by this process's clock. Any
+ * thread may query it. The first one that finds the lease expired makes that final, so that no
+ * thread sees it live again.
  */
 final class Lease {
     private static final long EXPIRED = Long.MIN_VALUE;
@@ -21,7 +22,7 @@ final class Lease {
     private final AtomicLong end;
 
     /**
-     * @param ttlNanos how long the cluster keeps the session after a sign of life
+     * @param ttlNanos how long the cluster keeps the session after it last heard from the client
      * @param sentNanos when the frame that opened the session was sent
      */
     Lease(long ttlNanos, long sentNanos) {

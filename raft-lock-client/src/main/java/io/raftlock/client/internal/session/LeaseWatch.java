@@ -18,27 +18,27 @@ final class LeaseWatch {
     private final LeaderLink link;
     private final ConnectionWatch connection;
     private final KeepAlives keepAlives;
-    private final Consumer<ClientSession> whenOver;
+    private final Consumer<ClientSession> onExpiry;
     private Loop.Timer timer = Loop.Timer.NONE;
     private boolean suspect;
 
-    /** When the last confirmation arrived, whenever its request was sent. */
+    /** When the last confirmation arrived, regardless of when its request was sent. */
     private long confirmedNanos;
 
     /**
-     * @param whenOver handles the end of the lease
+     * @param onExpiry handles the end of the lease
      */
     LeaseWatch(
             Loop loop,
             LeaderLink link,
             ConnectionWatch connection,
             KeepAlives keepAlives,
-            Consumer<ClientSession> whenOver) {
+            Consumer<ClientSession> onExpiry) {
         this.loop = loop;
         this.link = link;
         this.connection = connection;
         this.keepAlives = keepAlives;
-        this.whenOver = whenOver;
+        this.onExpiry = onExpiry;
     }
 
     void start(ClientSession session) {
@@ -52,11 +52,11 @@ final class LeaseWatch {
         suspect = false;
     }
 
-    /** Checks the lease, and again at the time at which it would turn suspect or expire. */
+    /** Checks the lease, and schedules another check for when it would become suspect or expire. */
     private void check(ClientSession session) {
         long nanos = loop.nanoTime();
         if (!session.isLeaseLive(nanos)) {
-            whenOver.accept(session);
+            onExpiry.accept(session);
             return;
         }
         long untilNext = session.suspectInNanos(nanos);
@@ -81,12 +81,12 @@ final class LeaseWatch {
         }
     }
 
-    /** A node has confirmed the session, maybe too late. */
+    /** Handles a confirmation of the session, which may have arrived too late. */
     void confirmed(ClientSession session) {
         long nanos = loop.nanoTime();
         confirmedNanos = nanos;
         if (!session.isLeaseLive(nanos)) {
-            whenOver.accept(session);
+            onExpiry.accept(session);
         } else if (suspect && session.suspectInNanos(nanos) > 0) {
             suspect = false;
             connection.recovered();

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The callers of a session that wait in this client for cached locks, and are handed them in turn.
- * Owned by the loop.
+ * The queues in which a session's callers wait for a local hand-off of a cached lock. Owned by the
+ * loop.
  *
  * <p>While the client does not have a lock, one acquire waits in the cluster on behalf of the whole
  * queue. This proxy belongs to no caller, so the queue keeps its place when callers give up. If the
@@ -34,7 +34,9 @@ final class LocalQueues {
     /** Proxies have owner numbers that threads and grants do not reach. */
     private static final long FIRST_PROXY_OWNER = 1L << 52;
 
-    /** After a cluster that is too old has refused a proxy, callers ask it directly for a time. */
+    /**
+     * How long callers bypass the local queues after a cluster has refused a proxy as unsupported.
+     */
     private static final long INCOMPATIBLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Loop loop;
@@ -78,7 +80,7 @@ final class LocalQueues {
         pausedUntilNanos = loop.nanoTime();
     }
 
-    /** Lets the call wait here; false if it has to go to the cluster itself. */
+    /** Queues the call locally. Returns false if it must be sent to the cluster instead. */
     boolean join(AcquireCall call) {
         if (!call.spec().handOff().isEnabled()
                 || !call.mayQueue()
@@ -98,7 +100,7 @@ final class LocalQueues {
         return true;
     }
 
-    /** The call no longer waits, if it did. */
+    /** Removes the call if it is queued. */
     void giveUp(AcquireCall call) {
         Queue queue = queues.get(call.name());
         if (queue != null && queue.calls.remove(call)) {
@@ -108,11 +110,14 @@ final class LocalQueues {
 
     /** Whether callers wait to be handed this hold. */
     boolean isAwaited(Hold granted) {
-        return isOfProxy(granted) && queues.containsKey(granted.name());
+        return isProxyHold(granted) && queues.containsKey(granted.name());
     }
 
-    /** Only by a proxy does the cluster know that callers may wait here. */
-    private static boolean isOfProxy(Hold granted) {
+    /**
+     * Whether the hold was granted to a proxy. Only then does the cluster know that callers may be
+     * queued locally.
+     */
+    private static boolean isProxyHold(Hold granted) {
         return granted.owner() >= FIRST_PROXY_OWNER;
     }
 
@@ -126,7 +131,7 @@ final class LocalQueues {
             CachedLock lock = cache.find(name);
             if (lock == null) {
                 sendProxy(queue, head);
-            } else if (isOfProxy(lock.granted())) {
+            } else if (isProxyHold(lock.granted())) {
                 handOff(queue, head, lock);
             } else {
                 cache.evict(lock.granted().number());
@@ -150,7 +155,7 @@ final class LocalQueues {
     }
 
     private void handOff(Queue queue, AcquireCall head, CachedLock lock) {
-        // First: from now on only this loop begins a use, and each release is reported to it.
+        // Set first, so that only the loop begins a use, and each release is reported to it.
         lock.setAwaited(true);
         if (lock.use() != null) {
             markTaken(queue);
@@ -165,7 +170,7 @@ final class LocalQueues {
         if (hold != null) {
             deliver(queue, hold);
         } else if (!session.isAttached()) {
-            // The tokens that were asked for cannot arrive.
+            // The requested tokens cannot arrive.
             cache.evict(lock.granted().number());
         }
     }
@@ -188,7 +193,7 @@ final class LocalQueues {
         session.acquire(proxy);
     }
 
-    /** The cluster has queued an acquire, which may be a proxy. */
+    /** Called when the cluster has queued an acquire, which may be a proxy. */
     void queued(AcquireCall call) {
         Queue queue = queues.get(call.name());
         if (queue != null && queue.proxy == call) {
@@ -239,14 +244,17 @@ final class LocalQueues {
         return waiting;
     }
 
-    /** The session has ended, and the proxies with it. Returns the callers that waited. */
+    /**
+     * Removes all queues and proxies at the end of the session. Returns the calls that were
+     * waiting.
+     */
     List<AcquireCall> end() {
         List<AcquireCall> waiting = waiting();
         List.copyOf(queues.keySet()).forEach(this::remove);
         return waiting;
     }
 
-    /** The client has failed, which ends the callers' waits. */
+    /** Drops all queues after an internal failure, which also fails their calls. */
     void abandon() {
         for (Queue queue : queues.values()) {
             if (queue.proxy != null) {

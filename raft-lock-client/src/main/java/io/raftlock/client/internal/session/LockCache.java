@@ -24,11 +24,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The locks that stay with a session between their uses. Owned by the loop; any thread may {@link
- * #take}.
+ * A session's cached locks. Owned by the loop; any thread may call {@link #take}.
  *
- * <p>Whatever else happens to such a lock begins with its eviction. That releases it if nobody uses
- * it, and otherwise makes the use an ordinary hold of the session.
+ * <p>Every operation other than reuse first evicts the lock. Eviction releases an idle lock, and
+ * otherwise turns the current use into an ordinary hold of the session.
  */
 public final class LockCache implements CachedLock.Owner {
 
@@ -39,7 +38,7 @@ public final class LockCache implements CachedLock.Owner {
     private final LocalQueues queues;
     private final Map<LockName, CachedLock> byName = new ConcurrentHashMap<>();
 
-    /** By the numbers of their acquires, the oldest grant first. */
+    /** Keyed by acquire number, oldest grant first. */
     private final Map<Long, CachedLock> byNumber = new LinkedHashMap<>();
 
     /** Calls that wait for the next tokens of their locks. */
@@ -61,7 +60,7 @@ public final class LockCache implements CachedLock.Owner {
         return byName.get(name);
     }
 
-    /** Lets the call wait in this client for a hand-off; false if it is not for such a call. */
+    /** Queues the call for a local hand-off. Returns false if it is not eligible. */
     public boolean queueLocally(AcquireCall call) {
         return queues.join(call);
     }
@@ -83,8 +82,8 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Returns a hold for the call, or null. A session that is suspect gives none: like a grant of
-     * the cluster, a hold begins with most of the lease ahead. Any thread.
+     * Returns a hold from the cache, or null. Nothing is granted while the session is suspect: like
+     * a grant from the cluster, a hold must begin with most of the lease remaining. Any thread.
      */
     public @Nullable Hold take(AcquireCall call) {
         CachedLock lock = byName.get(call.name());
@@ -99,7 +98,10 @@ public final class LockCache implements CachedLock.Owner {
         return session.suspectInNanos(now) == 0;
     }
 
-    /** Settles the call or lets it wait here; false if it has to go to the cluster. */
+    /**
+     * Settles the call from the cache, or lets it wait for tokens. Returns false if it must be sent
+     * to the cluster.
+     */
     public boolean serve(AcquireCall call) {
         if (byNumber.isEmpty()) {
             return false;
@@ -149,10 +151,10 @@ public final class LockCache implements CachedLock.Owner {
     }
 
     /**
-     * Another client waits for the lock of that acquire. It stays for a few more hand-offs if
-     * callers wait for it here, and is evicted otherwise.
+     * Handles a recall on behalf of a waiting client. The lock stays for a few more hand-offs if
+     * callers are queued locally, and is evicted otherwise.
      *
-     * @return whoever of this client uses it now, or null
+     * @return the hold that is using the lock, or null
      */
     @Nullable Hold recall(long number, long sinceNanos) {
         CachedLock lock = byNumber.get(number);
@@ -164,7 +166,7 @@ public final class LockCache implements CachedLock.Owner {
         return byNumber.containsKey(number) ? lock.use() : holds.uncached(number);
     }
 
-    /** Handles the answer to a renewal. Without new tokens, the lock goes back. */
+    /** Handles the answer to a renewal. Without new tokens, the lock is evicted. */
     void renewed(Hold granted, Response answer) {
         CachedLock lock = byNumber.get(granted.number());
         if (lock != null
@@ -229,7 +231,7 @@ public final class LockCache implements CachedLock.Owner {
         List.copyOf(byNumber.keySet()).forEach(this::evict);
     }
 
-    /** Returns the holds of those that use cached locks now. */
+    /** Returns the current uses of all cached locks. */
     List<Hold> uses() {
         return byNumber.values().stream().map(CachedLock::use).filter(Objects::nonNull).toList();
     }
@@ -238,7 +240,7 @@ public final class LockCache implements CachedLock.Owner {
         return List.copyOf(waiting);
     }
 
-    /** The call no longer waits, if it did. */
+    /** Removes the call if it is waiting. */
     void giveUp(AcquireCall call) {
         waiting.remove(call);
         queues.giveUp(call);

@@ -23,13 +23,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Warns once of each wait for a lock that takes long, and names the holder. Of several waits for
- * one lock that are found at the same time, it warns of the first. Owned by the loop.
+ * Logs one warning for each long wait, naming the lock's holder. If a check finds several long
+ * waits for one lock, only the first is logged. Owned by the loop.
  */
 final class LongWaits {
     private static final ClientLog LOG = new ClientLog(LongWaits.class);
 
-    /** Per check; the next one warns of the others. */
+    /** The limit on warnings per check. The rest are left for the next check. */
     private static final int MAX_WARNINGS = 10;
 
     private final Loop loop;
@@ -43,7 +43,9 @@ final class LongWaits {
     }
 
     /**
-     * @param calls of the session that wait
+     * Warns about any new long waits.
+     *
+     * @param calls the waiting calls of the session
      */
     void check(SessionId session, List<AcquireCall> calls) {
         long now = loop.nanoTime();
@@ -60,7 +62,7 @@ final class LongWaits {
         }
     }
 
-    /** One wait, of which nobody has been warned yet. */
+    /** A long wait whose warning has yet to be logged. */
     private final class LongWait {
         private final AcquireCall call;
         private final long ownAhead;
@@ -94,7 +96,8 @@ final class LongWaits {
 
         private void detailsKnown() {
             try {
-                details.get().ifPresent(lock -> warn(place(lock) + "; " + holders(lock)));
+                details.get()
+                        .ifPresent(lock -> warn(describePosition(lock) + "; " + holders(lock)));
             } catch (LockRefusedException tooOld) {
                 describeCalls.start(DescribeCalls.holder(call.name(), holder));
             }
@@ -115,8 +118,10 @@ final class LongWaits {
             }
         }
 
-        /** The answer names the first waiters alone. */
-        private String place(LockDetails lock) {
+        /**
+         * Describes the call's queue position, if known. The response lists only the first waiters.
+         */
+        private String describePosition(LockDetails lock) {
             if (!call.wasSent()) {
                 return ", in this client's local queue";
             }

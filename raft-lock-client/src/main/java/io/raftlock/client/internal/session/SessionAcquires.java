@@ -33,7 +33,7 @@ final class SessionAcquires {
      */
     private static final int MAX_RESUBMISSIONS = 10;
 
-    /** The refusals that a hold can cause whose release has been overtaken. */
+    /** The refusals that an acquire can get by overtaking a release. */
     private static final Set<ErrorCode> CAUSED_BY_HOLDS =
             EnumSet.of(
                     ErrorCode.NOT_AVAILABLE,
@@ -85,8 +85,8 @@ final class SessionAcquires {
     }
 
     /**
-     * Sends the acquire right behind the releases that were not awaited, so that they can share a
-     * log entry. It overtakes one that has to be repeated, which must do no harm.
+     * Sends the acquire right behind any async releases, so that they can share a log entry. It
+     * overtakes a release that has to be resent, so overtaking must be harmless.
      */
     private void sendBehindReleases(AcquireCall call) {
         boolean releasesAnotherLock = false;
@@ -94,7 +94,7 @@ final class SessionAcquires {
             if (!call.overlaps(released.owner(), released.names())) {
                 releasesAnotherLock = true;
             } else if (!released.mode().equals(call.lock().mode())) {
-                // As an upgrade or a downgrade, it would pass the queue.
+                // As an upgrade or a downgrade, it would bypass the queue.
                 sendAfterReleases(call);
                 return;
             }
@@ -118,14 +118,14 @@ final class SessionAcquires {
     }
 
     /**
-     * Its owner asks again, so it has stopped working under this hold. The cluster would refuse the
-     * acquire, or take it for an upgrade.
+     * Releases a lapsed hold whose owner is acquiring again, and so has stopped working under it.
+     * Otherwise the cluster would refuse the acquire, or treat it as an upgrade.
      */
     private void release(Hold lapsed) {
         session.release(ReleaseCall.unawaited(lapsed));
     }
 
-    /** A hold was lost or released: the acquire that upgrades it fails. */
+    /** Fails any pending upgrade of a hold that was lost or released. */
     void holdEnded(Hold hold) {
         AcquireCall upgrade = upgrades.ended(hold);
         if (upgrade != null
@@ -151,7 +151,7 @@ final class SessionAcquires {
         return Objects.requireNonNullElse(ended.lossReason(), LossReason.NO_LONGER_HELD);
     }
 
-    /** The caller has given up: whatever its acquire gets must be released. */
+    /** Cancels an acquire whose caller has given up, and releases anything that it is granted. */
     void giveUp(AcquireCall call) {
         if (!call.wasSent()) {
             sender.withdraw(call);
@@ -174,22 +174,22 @@ final class SessionAcquires {
 
     /** Returns the acquires that the next keep-alive asks about. */
     List<Long> nextPending() {
-        int most = session.limits().waitsPerKeepAlive();
-        List<Long> numbers = new ArrayList<>(queue.nextPending(most));
-        numbers.addAll(holds.lapsed().numbers(most - numbers.size()));
+        int limit = session.limits().waitsPerKeepAlive();
+        List<Long> numbers = new ArrayList<>(queue.nextPending(limit));
+        numbers.addAll(holds.lapsed().numbers(limit - numbers.size()));
         return numbers;
     }
 
-    /** Returns all that {@link #nextPending} returns in turn. */
+    /** Returns all the numbers that {@link #nextPending} cycles through. */
     List<Long> allPending() {
         List<Long> numbers = new ArrayList<>(queue.numbers());
         numbers.addAll(holds.lapsed().numbers(Integer.MAX_VALUE));
         return numbers;
     }
 
-    /** Returns the calls that wait, for a lock or for the cluster. */
+    /** Returns the acquires that are waiting for a lock or for the cluster. */
     List<AcquireCall> waiting() {
-        // Before their proxies, which end when the last of them gives up.
+        // Locally queued calls come before their proxies, which end when the last call gives up.
         List<AcquireCall> waiting = holds.cache().queues().waiting();
         waiting.addAll(sender.acquires());
         waiting.addAll(queue.calls());
@@ -198,7 +198,7 @@ final class SessionAcquires {
         return waiting;
     }
 
-    /** The lock is taken, and the acquire waits in its queue. */
+    /** Handles the response that the acquire was queued. */
     void queued(AcquireCall call, Response.Queued answer) {
         call.stage(AcquireCall.Stage.QUEUED);
         queue.add(call);
@@ -236,7 +236,8 @@ final class SessionAcquires {
         }
         if (call.complete(Optional.of(hold))) {
             upgrades.granted(call, hold);
-            // A use of a cached lock has no maxHold, and may be over already while its lock stays.
+            // A use of a cached lock has no time limit, and may already have ended while the lock
+            // stays cached.
             if (hold.cached() == null) {
                 hold.startTimer();
             }
@@ -279,8 +280,9 @@ final class SessionAcquires {
     }
 
     /**
-     * Answers come in the order of the log. But a repeated request gets its first outcome, which
-     * may be older than a release that was confirmed since.
+     * Whether the acquire may have been applied before an earlier async release. Responses arrive
+     * in log order, but a resent request gets its original outcome, which may predate a release
+     * that has since been confirmed.
      */
     private boolean mayHaveOvertakenRelease(AcquireCall call) {
         return asyncReleases.isOutstanding(call.precedingRelease())
@@ -290,21 +292,23 @@ final class SessionAcquires {
     /** Whether the refusal may be due to an acquire or a hold that this client has given up. */
     private boolean isCausedByLeftover(AcquireCall call, ErrorCode code) {
         if (code == ErrorCode.ALREADY_HELD) {
-            return !holds.isHeldAlready(call) && (isOwnerLeaving(call) || mayResubmit(call));
+            return !holds.isHeldAlready(call)
+                    && (hasPendingCancelOrRelease(call) || mayResubmit(call));
         }
         if (code == ErrorCode.NOT_HOLDER && call.isTakeUp()) {
             return sender.cancelling()
                     .anyMatch(other -> other.isTakeUp() && other.name().equals(call.name()));
         }
         if (code == ErrorCode.NOT_HOLDER) {
-            // The cluster took it for the upgrade of a read hold that had ended here before.
+            // The cluster treated it as the upgrade of a read hold that had already ended in the
+            // client.
             return call.readHold() == null && mayResubmit(call);
         }
-        return code == ErrorCode.UPGRADE_NOT_ALLOWED && isOwnerLeaving(call);
+        return code == ErrorCode.UPGRADE_NOT_ALLOWED && hasPendingCancelOrRelease(call);
     }
 
     /** Whether a cancel or a release by the same owner, of one of the same locks, is under way. */
-    private boolean isOwnerLeaving(AcquireCall call) {
+    private boolean hasPendingCancelOrRelease(AcquireCall call) {
         return sender.cancelling()
                         .anyMatch(other -> call.overlaps(other.owner(), other.lock().names()))
                 || sender.releasing().anyMatch(hold -> call.overlaps(hold.owner(), hold.names()));
@@ -326,7 +330,10 @@ final class SessionAcquires {
         }
     }
 
-    /** Ends the acquire under its present number; false if its caller needs no other. */
+    /**
+     * Ends the acquire under its current number, and prepares it for resubmission. Returns false if
+     * the call is already settled.
+     */
     private boolean restart(AcquireCall call) {
         ended(call);
         if (call.promise().isSettled()) {
@@ -337,7 +344,7 @@ final class SessionAcquires {
         return true;
     }
 
-    /** The hold ended before its caller learnt of it. */
+    /** Settles a call whose hold ended before the caller received it. */
     private static void lost(AcquireCall call, LossReason reason) {
         if (call.isTry()) {
             call.complete(Optional.empty());
@@ -346,7 +353,7 @@ final class SessionAcquires {
         }
     }
 
-    /** The acquire neither waits nor holds, and never will. */
+    /** Marks the acquire as ended: it is neither queued nor granted, and never will be. */
     void ended(AcquireCall call) {
         call.stage(AcquireCall.Stage.ENDED);
         forget(call);
@@ -363,7 +370,7 @@ final class SessionAcquires {
         return call == null && sender.find(number) instanceof AcquireCall asked ? asked : call;
     }
 
-    /** The acquire with this number was in the queue, and neither waits nor holds any more. */
+    /** Ends a queued acquire that the cluster no longer has as a waiter or a holder. */
     void gone(long number, LossReason reason) {
         AcquireCall call = queue.find(number);
         if (call != null) {
@@ -372,13 +379,16 @@ final class SessionAcquires {
         }
     }
 
-    /** A keep-alive reports that a wait has ended, and the push that said why was lost. */
+    /**
+     * Handles a wait that a keep-alive reports as ended, after the push with the reason was lost.
+     */
     void vanished(long number) {
         AcquireCall call = queue.find(number);
         if (call == null) {
             return;
         }
-        // A lease may have been granted and have run out, and one call must not be granted twice.
+        // A hold with a time limit may have been granted and have expired, and one call must not be
+        // granted twice.
         boolean wasRefused = call.lock().maxHoldMillis() == 0;
         if (call.lock().mode().kind() == LockMode.Kind.LATCH) {
             // Asking again would wait for a new latch of the same name.
@@ -393,7 +403,7 @@ final class SessionAcquires {
     }
 
     /**
-     * The session has ended: all that wait in a queue fail.
+     * Fails all queued acquires at the end of the session.
      *
      * @return the acquires that were never sent
      */

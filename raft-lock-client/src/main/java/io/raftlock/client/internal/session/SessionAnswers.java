@@ -14,7 +14,7 @@ import io.raftlock.connection.FailureText;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Response;
 
-/** Settles the numbered requests of a session by their answers. Owned by the loop. */
+/** Handles the responses to a session's numbered requests. Owned by the loop. */
 final class SessionAnswers {
     private final ClientSession session;
     private final RequestSender sender;
@@ -92,7 +92,10 @@ final class SessionAnswers {
         }
     }
 
-    /** The earlier of both ends came before the answer, but the cluster may have the later one. */
+    /**
+     * Fails an extension whose hold ended before the response arrived. A lost hold is also
+     * released, since the cluster may have the later of the two deadlines.
+     */
     private void endedDuring(ExtendCall extend) {
         LossReason lost = extend.hold().lossReason();
         extend.lost(lost == null ? LossReason.NO_LONGER_HELD : lost);

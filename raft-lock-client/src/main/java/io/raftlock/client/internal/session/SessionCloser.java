@@ -20,11 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Closes sessions that this client has given up: tells the cluster until it acknowledges, so that
+ * Closes sessions that this client has given up: retries until the cluster acknowledges, so that
  * nobody has to wait for them to expire. Owned by the loop.
  */
 final class SessionCloser {
-    /** Sessions that wait to be closed. Any more are left to expire. */
+    /** The maximum number of sessions waiting to be closed. Any more are left to expire. */
     private static final int MAX_WAITING = 16;
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -34,12 +34,12 @@ final class SessionCloser {
     private final LeaderLink link;
     private final Backoff backoff;
 
-    /** With whether their leases ran out. */
+    /** The sessions to close, each mapped to whether its lease ran out. */
     private final Map<ClientSession, Boolean> waiting = new LinkedHashMap<>();
 
     /**
-     * Releases that were under way when the client was closed: the end of the session does their
-     * work.
+     * The releases that were in flight when the client was closed. Closing the session frees their
+     * locks.
      */
     private final List<ReleaseCall> releases = new ArrayList<>();
 
@@ -65,7 +65,10 @@ final class SessionCloser {
         }
     }
 
-    /** The client is closed: completes the releases and runs the task once no session is left. */
+    /**
+     * Completes the releases and runs the task once all sessions are closed. Called when the client
+     * is closed.
+     */
     void finish(List<ReleaseCall> unanswered, Runnable afterwards) {
         for (ReleaseCall release : unanswered) {
             if (release.isDetach()) {
@@ -79,7 +82,7 @@ final class SessionCloser {
         checkDone();
     }
 
-    /** Gives up: releases that were not acknowledged stay unknown. */
+    /** Fails the unacknowledged releases with an unknown outcome. */
     void abandon() {
         for (ReleaseCall release : releases) {
             release.promise().fail(() -> Errors.releaseUnconfirmed(release.hold().name()));

@@ -14,14 +14,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Passes session events to the listeners: to each one in order, and to none later because another
- * one blocks.
+ * Delivers session events to each listener in order. A listener that blocks does not delay the
+ * others.
  */
 public final class SessionEvents {
     private static final ClientLog LOG = new ClientLog(SessionEvents.class);
 
     /**
-     * Limit of events that wait for a listener that blocks. The loss of a session is never dropped.
+     * The maximum number of events queued for a blocked listener. The loss of a session is never
+     * dropped.
      */
     private static final int MAX_WAITING = 1_000;
 
@@ -35,18 +36,18 @@ public final class SessionEvents {
         this.callbacks = callbacks;
     }
 
-    /** Any thread. */
+    /** Adds a listener. Any thread. */
     public void add(SessionListener listener) {
         subscriptions.add(new Subscription(listener));
     }
 
-    /** Any thread. */
+    /** Removes a listener. Any thread. */
     public void remove(SessionListener listener) {
         subscriptions.removeIf(each -> each.listener == listener);
     }
 
     /**
-     * @param reason names the nodes, and why they do not serve
+     * @param reason describes the nodes and the last failure of each
      */
     void disconnected(String reason) {
         isDisconnected = true;

@@ -25,7 +25,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The holds of a session, and the cluster clock by which some of them end. Owned by the loop. */
+/**
+ * A session's holds, and the estimate of the cluster clock for their deadlines. Owned by the loop.
+ */
 final class SessionHolds {
     private final Loop loop;
     private final Callbacks callbacks;
@@ -35,7 +37,7 @@ final class SessionHolds {
     private final LocalDeadlines deadlines = new LocalDeadlines();
     private final LapsedHolds lapsed = new LapsedHolds();
 
-    /** By the numbers of their acquires; without those in the cache. */
+    /** The holds that are not cached, keyed by acquire number. */
     private final Map<Long, Hold> holds = new HashMap<>();
 
     SessionHolds(Loop loop, Callbacks callbacks, ClientSession session, RequestSender sender) {
@@ -46,17 +48,17 @@ final class SessionHolds {
         this.cache = new LockCache(loop, session, this, sender);
     }
 
-    /** Any thread. */
+    /** Returns the session's lock cache. Any thread. */
     LockCache cache() {
         return cache;
     }
 
-    /** Learns the cluster clock from an answer. */
+    /** Samples the cluster clock from a response. */
     void sampleClock(NumberedRequest request, Response.Granted granted, long sentNanos) {
         if (request.wasSentOnce()) {
             sampleClock(granted.clockMillis(), sentNanos);
         } else {
-            // The answer to a retry may be the first one, with the clock of that time.
+            // A retry may get the original response, whose cluster time is stale.
             checkClock(granted.clockMillis());
         }
     }
@@ -71,7 +73,7 @@ final class SessionHolds {
         deadlines.reached(clockMillis, loop.nanoTime());
     }
 
-    /** Returns the hold that the cluster has granted, which may be over already. */
+    /** Creates the hold for a grant. It may already have expired. */
     Hold create(AcquireCall call, Response.Grant grant) {
         Long deadline =
                 grant.deadlineMillis() == 0
@@ -89,7 +91,7 @@ final class SessionHolds {
                 deadline);
     }
 
-    /** Adds what the cluster has granted, and returns the hold for the caller. */
+    /** Registers a grant, and returns the hold for the caller. */
     Hold add(AcquireCall call, Hold granted, Response.Grant grant) {
         if (call.spec().cacheNanos() > 0) {
             return cache.add(call, granted, grant);
@@ -109,7 +111,7 @@ final class SessionHolds {
         return holds.remove(number);
     }
 
-    /** The hold's time is over by this client's clock. */
+    /** Ends a hold that has expired by this client's clock. */
     void lapse(Hold hold, LossReason reason) {
         Hold ended = uncached(hold.number());
         if (ended != null) {
@@ -130,16 +132,18 @@ final class SessionHolds {
                 .anyMatch(hold -> hold.mode().equals(call.lock().mode()) && hold.isHeld());
     }
 
-    /** Returns a hold, whose lock is not cached from now on; null if nobody has it. */
+    /**
+     * Evicts the acquire's lock from the cache, and returns its hold, or null if no owner has one.
+     */
     @Nullable Hold uncached(long number) {
         cache.evict(number);
         return holds.get(number);
     }
 
     /**
-     * The cluster wants a lock back.
+     * Handles a recall, with which the cluster asks for a lock back.
      *
-     * @param sinceNanos from when the grace period counts
+     * @param sinceNanos the start of the revocation grace period
      */
     void recalled(Response.Recall recall, long sinceNanos) {
         Hold hold =
@@ -160,7 +164,10 @@ final class SessionHolds {
         }
     }
 
-    /** The cluster ends a forced hold by itself, but for a cached lock it waits for the client. */
+    /**
+     * Schedules the release of a cached lock after its revocation grace period. The cluster ends
+     * other force-released holds by itself, but waits for the client if the lock is cached.
+     */
     void graceEnded(Hold hold) {
         CachedLock cached = hold.cached();
         if (cached != null) {
@@ -171,7 +178,7 @@ final class SessionHolds {
         }
     }
 
-    /** The cluster no longer has that hold. Unless its time was over, an operator has ended it. */
+    /** Ends a hold that the cluster no longer has. Unless it had expired, it was force-released. */
     void gone(long number) {
         Hold hold = remove(number);
         if (hold != null) {
@@ -179,7 +186,7 @@ final class SessionHolds {
         }
     }
 
-    /** Whether somebody holds the lock. */
+    /** Whether the session has an uncached hold on the lock. */
     boolean include(LockName name) {
         return holds.values().stream().anyMatch(hold -> hold.names().contains(name));
     }
@@ -188,7 +195,10 @@ final class SessionHolds {
         return holds.isEmpty();
     }
 
-    /** Sets the end that the cluster has confirmed; false if the hold had ended before. */
+    /**
+     * Applies the deadline that the cluster has confirmed. Returns false if the hold has already
+     * ended.
+     */
     boolean extend(ExtendCall extend, Response.Granted answer) {
         // A forced release, whose recall may have been lost, caps the time that was asked for.
         long deadlineMillis = answer.grant().deadlineMillis();

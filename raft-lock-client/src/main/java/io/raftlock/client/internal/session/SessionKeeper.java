@@ -58,15 +58,15 @@ public final class SessionKeeper
     /** The session whose end is being handled, which a failure may interrupt. */
     private @Nullable ClientSession ending;
 
-    /** What routes acquires, and needs to know whether the cluster serves them. */
+    /** The router of acquires, which needs to know whether the cluster is available. */
     public interface Owner {
-        /** The client needs a leader and has none. May be called again and again. */
+        /** The client needs a leader and has none. May be called repeatedly. */
         void unserved();
 
         /** A leader serves the client, or the client needs none. */
         void served();
 
-        /** An owner has lost a hold, and may not know. */
+        /** A hold was lost, which its owner may not have noticed yet. */
         void holdLost(Hold hold);
 
         /** The session was lost before this acquire was sent, so it can continue in the next. */
@@ -127,8 +127,8 @@ public final class SessionKeeper
     }
 
     /**
-     * Gives everything up after a failure of the client, and returns the keeper that takes over.
-     * The session is left to expire: closing it would start successors before its holders have
+     * Discards all state after an internal failure, and returns the replacement keeper. The session
+     * is left to expire, because closing it would pass its locks on before their holders have
      * stopped.
      */
     public SessionKeeper restart() {
@@ -152,29 +152,29 @@ public final class SessionKeeper
         return next;
     }
 
-    /** Returns after how much silence a node counts as dead. */
+    /** Returns how long a node may be silent before it is considered dead. */
     private static long silenceNanos(Duration ttl) {
         long shortest = TimeUnit.MILLISECONDS.toNanos(500);
         long longest = TimeUnit.SECONDS.toNanos(2);
         return Math.max(shortest, Math.min(longest, ttl.toNanos() / 6));
     }
 
-    /** Any thread. */
+    /** Returns the dispatcher of session events. Any thread. */
     public SessionEvents events() {
         return events;
     }
 
-    /** Any thread. */
+    /** Returns the outstanding async releases. Any thread. */
     public AsyncReleases asyncReleases() {
         return asyncReleases;
     }
 
-    /** Any thread. */
+    /** Returns the current session, or null. Any thread. */
     public @Nullable ClientSession session() {
         return session;
     }
 
-    /** Any thread. */
+    /** Returns the session's state by the local clock. Any thread. */
     public SessionState state() {
         ClientSession current = session;
         if (closed) {
@@ -193,7 +193,10 @@ public final class SessionKeeper
         return current.suspectInNanos(nanos) == 0 ? SessionState.SUSPECT : SessionState.ACTIVE;
     }
 
-    /** Also while the client waits for its holders: their work may end with a command. */
+    /**
+     * Submits a command. This is allowed during a graceful close, because a holder's work may end
+     * with a command.
+     */
     public void command(CommandCall call) {
         if (closed) {
             call.promise().fail(Errors::closed);
@@ -267,8 +270,9 @@ public final class SessionKeeper
     }
 
     /**
-     * Fails all calls that wait for a first answer. A session that is open stays: if its user was
-     * withdrawn, it has ended, and if the node is behind, another one confirms it.
+     * Fails all calls that are waiting for their first response. An open session is kept: if its
+     * user was removed it has ended anyway, and if this node is merely behind, another one will
+     * confirm it.
      */
     @Override
     public void denied(Response.Refused refused) {
@@ -387,7 +391,8 @@ public final class SessionKeeper
         }
         current.updates().pushed(response);
         if (response instanceof Response.Recall recall && recall.graceMillis() > 0) {
-            // The push may have been long on its way: the answer tells what is left.
+            // The push may have been delayed. The keep-alive response bounds the remaining
+            // revocation grace period.
             keepAlives.send(current);
         }
     }
@@ -419,7 +424,7 @@ public final class SessionKeeper
         closer.finish(releases, afterwards);
     }
 
-    /** Gives up closing, and closes the connection. */
+    /** Stops waiting for the cluster's acknowledgement, and closes the connection. */
     public void shutDown() {
         closer.abandon();
         link.close();

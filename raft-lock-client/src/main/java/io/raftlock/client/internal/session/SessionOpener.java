@@ -29,7 +29,7 @@ final class SessionOpener {
     private final Owner owner;
     private final Backoff retryPauses;
 
-    /** Handles what leaders answer. */
+    /** Receives the outcome of opening or attaching. */
     interface Owner {
         /** The session is open and attached to the connection. */
         void opened(ClientSession session, long ttlNanos);
@@ -56,7 +56,7 @@ final class SessionOpener {
         retryPauses = new Backoff(FIRST_RETRY_NANOS, LONGEST_RETRY_NANOS, 2, platform.random());
     }
 
-    /** Starts with the connected node; only while there is one. */
+    /** Opens the session or attaches to it. Requires a connected node. */
     void start(ClientSession session) {
         session.id().ifPresentOrElse(id -> attach(session, id), () -> open(session));
     }

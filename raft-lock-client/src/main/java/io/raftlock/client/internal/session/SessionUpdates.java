@@ -62,7 +62,7 @@ final class SessionUpdates {
         }
     }
 
-    /** Handles a grant that is not a response. One that is known already changes nothing. */
+    /** Handles a grant that is not a response. Duplicates are ignored. */
     private void granted(Response.Grant grant) {
         AcquireCall call = acquires.find(grant.number());
         if (session.ended() != null || call == null) {
@@ -75,7 +75,10 @@ final class SessionUpdates {
         }
     }
 
-    /** The cluster has ended a wait. This may overtake the response that it was queued. */
+    /**
+     * Handles a wait that the cluster has ended. This push may overtake the {@code Queued}
+     * response.
+     */
     private void waitRefused(Response.WaitRefused refused) {
         AcquireCall call = acquires.find(refused.number());
         if (call != null) {
