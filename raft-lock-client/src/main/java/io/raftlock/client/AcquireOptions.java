@@ -29,7 +29,7 @@ public final class AcquireOptions {
 
     final OptionValues values;
 
-    /** Null for that of the client. */
+    /** The policy for outages, or null for the client's default. */
     final @Nullable UnavailablePolicy policy;
 
     private AcquireOptions(OptionValues values, @Nullable UnavailablePolicy policy) {
@@ -148,7 +148,7 @@ public final class AcquireOptions {
     public AcquireOptions owner(String name) {
         Objects.requireNonNull(name, "name");
         UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        // Below zero, where no thread or unnamed grant is.
+        // Negative, so that it cannot collide with the number of a thread or an unnamed grant.
         long number = hash.getMostSignificantBits() | Long.MIN_VALUE;
         return with(next -> next.owner = number);
     }
@@ -205,7 +205,7 @@ public final class AcquireOptions {
      * #onProgress}, or for a thread that holds another lock: such acquires wait in the cluster's
      * queue.
      *
-     * @param maxTurns zero to turn local hand-off off
+     * @param maxTurns zero to disable local hand-off
      * @param maxTime counted from when this client learns that another client is waiting. It does
      *     not end the current hold
      * @throws IllegalArgumentException if a limit is negative, or if {@code maxTime} is zero and

@@ -6,12 +6,12 @@ import io.raftlock.protocol.ProtocolLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Checks and converts what callers pass. */
+/** Validates and converts the arguments of API methods. */
 final class Arguments {
     private Arguments() {}
 
     /**
-     * Returns the name of a lock.
+     * Validates a lock name.
      *
      * @throws LockRefusedException if it is not valid
      */
@@ -26,9 +26,9 @@ final class Arguments {
     }
 
     /**
-     * Returns a text that the cluster shows to others.
+     * Checks the length of a string that the cluster shows to others, and returns it.
      *
-     * @param what names it in the exception
+     * @param what the argument's name in the exception message
      * @throws IllegalArgumentException if it is too long
      */
     static String requireShort(String text, String what) {

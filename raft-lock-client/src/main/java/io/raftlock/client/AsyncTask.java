@@ -55,7 +55,10 @@ final class AsyncTask<T extends @Nullable Object> {
                 });
     }
 
-    /** Depends on the acquire itself: a stage in between could be cancelled, and drop the grant. */
+    /**
+     * Attaches the task directly to the acquire, because an intermediate stage could be cancelled
+     * and leak the grant.
+     */
     private <A> CompletableFuture<T> start(CompletableFuture<A> acquire, Consumer<A> onValue) {
         CompletableFuture<?> unused =
                 acquire.whenComplete(
@@ -114,7 +117,7 @@ final class AsyncTask<T extends @Nullable Object> {
         }
     }
 
-    /** Returns the exception itself, which later stages wrap. */
+    /** Unwraps the {@link CompletionException} that dependent stages add. */
     private static @Nullable Throwable causeOf(@Nullable Throwable thrown) {
         return thrown instanceof CompletionException && thrown.getCause() != null
                 ? thrown.getCause()

@@ -451,8 +451,8 @@ public interface DistributedLock extends Lock {
      *
      * @param longest how long to wait
      * @param options the options for this acquire
-     * @return the grant, or empty, which it also is if {@link AcquireOptions#maxHold} elapsed
-     *     before it arrived
+     * @return the grant, or empty if the lock or the cluster was not available in that time, or if
+     *     {@link AcquireOptions#maxHold} elapsed before it arrived
      */
     Optional<LockGrant> tryAcquire(Duration longest, AcquireOptions options);
 

@@ -1,6 +1,6 @@
 package io.raftlock.client;
 
-/** Whether a hold leaves room for others. See {@link LockDetails#modeOf}. */
+/** Whether a hold is exclusive or shared. See {@link LockDetails#modeOf}. */
 public enum HoldMode {
     /** The hold takes all permits: an ordinary lock, a write lock, or a whole semaphore. */
     EXCLUSIVE,

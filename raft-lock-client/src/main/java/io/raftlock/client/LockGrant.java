@@ -78,10 +78,11 @@ public interface LockGrant extends AutoCloseable {
     CompletionStage<LossReason> lost();
 
     /**
-     * Returns a stage that completes when an operator releases the lock by force and gives this
-     * holder time to finish. From then on {@link #remaining} is at most that time, after which the
-     * hold is lost with {@link LossReason#FORCED}. Its value is the operator's reason, or empty if
-     * none has arrived. Dependents run on the client's callback executor.
+     * Returns a stage that completes when an operator releases the lock by force with a revocation
+     * grace period, which gives this holder time to finish. From then on {@link #remaining} is at
+     * most that time, after which the hold is lost with {@link LossReason#FORCED}. Its value is the
+     * operator's reason, or empty if none has arrived. Dependents run on the client's callback
+     * executor.
      */
     default CompletionStage<String> releaseRequested() {
         return new CompletableFuture<String>().minimalCompletionStage();

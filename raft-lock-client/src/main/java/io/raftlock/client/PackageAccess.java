@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Gives the internal packages what is package-private here. */
+/** Gives the internal packages access to this package's non-public members. */
 final class PackageAccess extends ApiAccess {
     @Override
     public OptionValues valuesOf(AcquireOptions options) {

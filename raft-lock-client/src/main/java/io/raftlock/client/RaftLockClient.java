@@ -361,7 +361,7 @@ public final class RaftLockClient implements AutoCloseable {
         private Duration longWaitThreshold = Duration.ofSeconds(30);
         private ClientTracing tracing = ClientTracing.NONE;
 
-        /** Returns the metrics of a client with that name. */
+        /** Creates the metrics, given the client's name. */
         private Function<String, ClientMetrics> metrics = client -> ClientMetrics.NONE;
 
         private Builder() {}
@@ -591,7 +591,7 @@ public final class RaftLockClient implements AutoCloseable {
             return build(Platform.real(tls == null ? null : tls.open()));
         }
 
-        /** Builds a client on that platform, which tests simulate. */
+        /** Builds a client on the given platform, which tests simulate. */
         RaftLockClient build(Platform platform) {
             requireComplete();
             Login login =

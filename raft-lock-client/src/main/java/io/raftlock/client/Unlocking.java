@@ -1,8 +1,8 @@
 package io.raftlock.client;
 
 /**
- * An unlock as the end of a try-with-resources statement: what it throws does not replace what the
- * body threw.
+ * An unlock as a try-with-resources resource, so that its exception does not replace one thrown by
+ * the body.
  */
 interface Unlocking extends AutoCloseable {
     @Override

@@ -13,7 +13,7 @@ import io.raftlock.client.internal.link.Endpoints;
 import io.raftlock.client.internal.locks.Elections;
 import io.raftlock.client.internal.locks.Locks;
 
-/** The parts of a client, put together. */
+/** The assembled components of a client. */
 public record ClientCore(
         String name, Locks locks, Queries queries, AcquireRouter router, Shutdown shutdown) {
     public static ClientCore create(ClientSettings settings, Platform platform) {

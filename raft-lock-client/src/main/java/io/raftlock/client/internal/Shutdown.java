@@ -23,28 +23,28 @@ import java.util.function.BooleanSupplier;
  * its threads. For use by any thread.
  */
 public final class Shutdown {
-    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The part of it for listeners of candidates. */
+    /** The share of the close timeout that the candidates' listeners may use. */
     private static final long LISTENERS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What is kept of it for closing the session. */
+    /** The share of the close timeout that is reserved for closing the session. */
     private static final long SESSION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Between two checks of what is waited for. */
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** The interval at which a condition is polled. */
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** For log lines that are still queued: the process may be about to exit. */
-    private static final long LOG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** How long to wait for queued log lines, since the process may be about to exit. */
+    private static final long LOG_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SupervisedLoop loop;
     private final ClientContext context;
     private final AcquireRouter router;
     private final Elections elections;
     private final WatchedHolds watched;
-    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
 
-    /** Of the threads that wait for the holders. */
+    /** The promises of the threads in {@link #awaitHolders}. */
     private final Queue<CallPromise<Boolean>> waiting = new ConcurrentLinkedQueue<>();
 
     Shutdown(
@@ -60,13 +60,13 @@ public final class Shutdown {
     }
 
     /**
-     * Refuses new acquires, and waits until nothing is held. Ends when the time is up, when the
-     * thread is interrupted, and when another one closes the client.
+     * Refuses new acquires, and waits until nothing is held. Returns early on a timeout or an
+     * interrupt, or if another thread closes the client.
      */
     public void awaitHolders(Duration longest) {
         CallPromise<Boolean> idle = CallPromise.forThisThread(loop);
         waiting.add(idle);
-        if (hasBegun.get()) {
+        if (isClosing.get()) {
             return;
         }
         long deadline = Durations.deadline(loop, Durations.nanos(longest));
@@ -83,7 +83,7 @@ public final class Shutdown {
         boolean unused = idle.giveUp();
     }
 
-    /** Starts a wait, which is over if the client fails: it then has nothing left. */
+    /** Starts a wait that also ends if the client fails, since nothing is then left to wait for. */
     private void start(CallPromise<Boolean> wait, Runnable step) {
         loop.submit(wait, cause -> wait.complete(true), step);
     }
@@ -93,13 +93,13 @@ public final class Shutdown {
         if (condition.getAsBoolean()) {
             met.complete(true);
         } else if (!met.isSettled()) {
-            Loop.Timer unused = loop.schedule(() -> poll(condition, met), CHECK_NANOS);
+            Loop.Timer unused = loop.schedule(() -> poll(condition, met), POLL_INTERVAL_NANOS);
         }
     }
 
     /**
-     * Cancels the take-ups that are under way, and waits for the cluster to confirm that, detaches,
-     * and the releases that nobody else waits for.
+     * Cancels take-ups in progress, and waits for the cluster to confirm those cancellations, any
+     * detaches and any async releases.
      */
     private void awaitConfirmations(long deadline) {
         CallPromise<Boolean> confirmed = CallPromise.forThisThread(loop);
@@ -119,11 +119,11 @@ public final class Shutdown {
 
     /** Closes the client within two seconds. Does nothing the second time. */
     public void close() {
-        if (!hasBegun.compareAndSet(false, true)) {
+        if (!isClosing.compareAndSet(false, true)) {
             return;
         }
         waiting.forEach(idle -> idle.complete(true));
-        long deadline = loop.nanoTime() + LONGEST_NANOS;
+        long deadline = loop.nanoTime() + CLOSE_TIMEOUT_NANOS;
         CallPromise<Boolean> closed = CallPromise.forThisThread(loop);
         try {
             if (elections.close() && !loop.inLoop()) {
@@ -144,7 +144,7 @@ public final class Shutdown {
             context.platform().releaseResources().run();
             context.metrics().close();
             context.callbacks().shutDown();
-            ClientLog.flush(Math.min(LOG_NANOS, deadline - loop.nanoTime()));
+            ClientLog.flush(Math.min(LOG_FLUSH_NANOS, deadline - loop.nanoTime()));
         }
     }
 }

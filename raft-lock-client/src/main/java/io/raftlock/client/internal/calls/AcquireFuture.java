@@ -8,20 +8,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The future of an acquire, or a stage made from it. Ending a stage also cancels the acquire while
- * that still waits: the function that was to use and release the grant will not run, and the lock
- * would never be released. Stages in between are left alone, because their functions may be running
- * under the lock.
+ * The future of an acquire, or a stage derived from it. Cancelling or explicitly completing a stage
+ * also cancels a pending acquire, because the function that was to use and release the grant will
+ * not run, and the lock would leak. Intermediate stages are left alone, because their functions may
+ * be running under the lock.
  *
- * <p>A thread that waits for the acquire itself also completes it: if it is a callback, all
- * callback threads may be waiting in the same way.
+ * <p>A thread that blocks on the acquire's own future also completes it. It may be a callback
+ * thread, and all other callback threads may be blocked in the same way.
  */
 final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<T> {
-    /** For stages: they complete where user code runs. */
+    /** The completer of derived stages, which complete only where callbacks run. */
     private static final CompletableFuture<Runnable> NO_COMPLETER =
             CompletableFuture.completedFuture(AcquireFuture::doNothing);
 
-    /** The stage by which the client itself observes the end. */
+    /** The number of dependents that the client itself adds to observe completion. */
     private static final int OWN_DEPENDENTS = 1;
 
     private final @Nullable AcquireFuture<?> acquire;
@@ -75,7 +75,10 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
 
     private static void doNothing() {}
 
-    /** Dependents must run where callbacks do, not on a thread that waits for something else. */
+    /**
+     * Runs the completer unless the user has added dependents. Those must run where callbacks do,
+     * not on a thread that is waiting for something else.
+     */
     private void completeUnlessObserved(Runnable task) {
         if (getNumberOfDependents() <= OWN_DEPENDENTS) {
             task.run();
@@ -87,7 +90,7 @@ final class AcquireFuture<T extends @Nullable Object> extends CompletableFuture<
         return new AcquireFuture<>(acquire == null ? this : acquire, NO_COMPLETER);
     }
 
-    /** Returns a future that others can end without ending this one. */
+    /** Returns a future that can be cancelled or completed without affecting this one. */
     @Override
     public CompletableFuture<T> copy() {
         return minimalCompletionStage().toCompletableFuture();

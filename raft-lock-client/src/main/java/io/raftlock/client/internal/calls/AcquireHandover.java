@@ -23,13 +23,12 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Hands acquires from their callers' threads to the loop, and takes them back. For use by any
- * thread.
+ * Submits acquires from the callers' threads to the loop, and cancels them. For use by any thread.
  *
- * <p>Callers leave the client's work to the loop, though doing it themselves would save a wake-up:
- * one whose stack overflows halfway would leave the client half changed. And the loop wakes each
- * blocked caller itself: if callers woke each other, one that gets no processor would keep the
- * others waiting. Only a {@link CachedLock} is taken and returned by the callers themselves.
+ * <p>Callers could save a wake-up by updating the client's state themselves, but a stack overflow
+ * halfway through would leave it inconsistent. The loop also wakes each blocked caller directly: if
+ * callers woke each other, one that is starved of CPU time would delay the rest. Only a {@link
+ * CachedLock} is acquired and released on the callers' threads.
  */
 final class AcquireHandover {
     private final ClientContext context;
@@ -48,7 +47,7 @@ final class AcquireHandover {
     }
 
     /**
-     * @param timeout if the loop watches it, or null if the caller does
+     * @param timeout the timeout for the loop to enforce, or null if the caller enforces it
      */
     AcquireCall newCall(
             AcquireSpec spec,
@@ -58,12 +57,12 @@ final class AcquireHandover {
         return new AcquireCall(spec, waitMode, promise, timeout, roundTrip, openCalls);
     }
 
-    /** Returns how a call with that time limit should wait. */
+    /** Returns how a call with the given timeout should wait. */
     AcquireCall.WaitMode waitModeFor(long nanos) {
         return roundTrip.waitModeFor(nanos);
     }
 
-    /** Makes a call with that time limit fail in an outage, if its options say so. */
+    /** Makes a call with the given timeout fail in an outage, if its options say so. */
     void reportOutage(AcquireCall call, long nanos) {
         if (call.options().failsIfUnavailable) {
             call.failIfUnavailable(() -> context.unavailable(Duration.ofNanos(nanos)));
@@ -97,7 +96,7 @@ final class AcquireHandover {
     }
 
     /**
-     * Gives up the call unless it is settled; what it may have acquired is then released.
+     * Gives up the call unless it is settled, and releases anything that it acquired.
      *
      * @return whether it was given up
      */
@@ -113,17 +112,18 @@ final class AcquireHandover {
         try {
             loop.execute(() -> router.giveUp(call));
         } catch (RejectedExecutionException closed) {
-            // The session is closed, and with it everything that the call may have acquired.
+            // Closing the session releases anything that the call acquired.
             return;
         }
     }
 
     /**
-     * Returns what was granted, or nothing if its maxHold was over before this thread ran.
+     * Returns the granted hold, or empty if there is none or its time limit passed before this
+     * thread ran.
      *
      * @throws SessionExpiredException if the session was lost before this thread ran
      * @throws IllegalStateException if the client was closed before this thread ran
-     * @throws LockLostException if an operator freed the lock before this thread ran
+     * @throws LockLostException if an operator force-released the lock before this thread ran
      */
     static Optional<Hold> stillHeld(CallPromise<Optional<Hold>> promise) {
         Optional<Hold> hold = promise.get();

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Decides who serves an acquire: the cache, the session, this client alone, or nobody, because of
- * an outage or because the client is closing. Owned by the loop.
+ * Routes each acquire to the cache, the session or {@link LocalHolds}, or fails it because of an
+ * outage or because the client is closing. Owned by the loop.
  */
 public final class AcquireRouter implements SessionKeeper.Owner {
     private final Loop loop;
@@ -28,7 +28,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     private final LocalHolds localHolds;
     private volatile SessionKeeper keeper;
 
-    /** Work that closing waits for, and that may need take-ups. Any thread. */
+    /** The number of tasks that delay closing and may need take-ups. Any thread. */
     private final AtomicInteger unfinishedWork = new AtomicInteger();
 
     private Stage stage = Stage.OPEN;
@@ -48,7 +48,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         keeper = new SessionKeeper(context, this);
     }
 
-    /** Starts again without calls or session, after a failure of the client. */
+    /** Discards all calls and the session after an internal failure. */
     public void restart() {
         localHolds.restart();
         outage.end();
@@ -60,7 +60,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         return keeper;
     }
 
-    /** Returns a hold for the call if its lock has stayed with this client, or null. Any thread. */
+    /** Returns a hold from the cache, or null if the cache cannot serve the call. Any thread. */
     @Nullable Hold takeCached(AcquireCall call) {
         ClientSession current = keeper.session();
         return current == null ? null : current.cache().take(call);
@@ -87,7 +87,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         if (call.promise().isSettled() || localHolds.await(call)) {
             return;
         }
-        // Also for a call that is refused: the next one may be served then.
+        // Starts a session even if this call is refused, so that the next one may succeed.
         ClientSession current = keeper.liveSession();
         if ((outage.letsWait(call) && current.cache().queueLocally(call))
                 || current.cache().serve(call)) {
@@ -101,7 +101,8 @@ public final class AcquireRouter implements SessionKeeper.Owner {
     }
 
     /**
-     * Grants the lock here, unless another owner in this client has it, may get it or relies on it.
+     * Grants the lock locally, unless another owner in this client holds it, waits for it or has
+     * not noticed its loss.
      */
     private void submitLocally(ClientSession current, AcquireCall call) {
         if (current.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
@@ -120,7 +121,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         }
     }
 
-    /** Returns a lock to whoever has granted it. */
+    /** Releases a hold through its source: the session or {@link LocalHolds}. */
     void release(ReleaseCall call) {
         if (call.hold().lender() instanceof ClientSession session) {
             session.release(call);
@@ -141,7 +142,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     @Override
     public void unserved() {
-        outage.begin(this::outageKnown);
+        outage.begin(this::outageDeclared);
     }
 
     @Override
@@ -164,15 +165,15 @@ public final class AcquireRouter implements SessionKeeper.Owner {
         return outage.hasRefused() && stage == Stage.OPEN;
     }
 
-    /** The outage is known: calls that do not wait for its end are refused or served here. */
-    private void outageKnown() {
+    /** Refuses or locally serves the calls whose policy is not to wait out an outage. */
+    private void outageDeclared() {
         failWaiting(outage::refuse);
         ClientSession current = keeper.session();
         if (current == null) {
             return;
         }
         List<AcquireCall> local = current.waitingCalls().stream().filter(outage::isLocal).toList();
-        // What the cluster has received, it may still grant.
+        // The cluster may still grant an acquire that was sent, so it cannot be served locally.
         local.stream().filter(AcquireCall::wasSent).forEach(outage::fail);
         local.forEach(current::giveUp);
         local.stream().filter(call -> !call.wasSent()).forEach(this::submit);
@@ -191,7 +192,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
 
     // -- closing
 
-    /** Any thread. */
+    /** Makes a graceful close wait for the given work. Any thread. */
     public void delayCloseUntil(CompletionStage<?> work) {
         unfinishedWork.incrementAndGet();
         CompletionStage<?> unused =

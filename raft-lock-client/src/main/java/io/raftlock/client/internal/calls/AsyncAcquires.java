@@ -74,7 +74,10 @@ public final class AsyncAcquires {
                 CallPromise.withCallback(this::onSettled);
         private final AtomicBoolean isCompleted = new AtomicBoolean();
 
-        /** Set before any other thread has the call. Ends before the future's dependents run. */
+        /**
+         * Set before the call is shared with other threads. Ends before the future's dependents
+         * run.
+         */
         private ClientTracing.Span span = ClientTracing.Span.NONE;
 
         AsyncCall(AcquireFuture<T> future, Function<Optional<LockGrant>, T> result) {
@@ -88,7 +91,7 @@ public final class AsyncAcquires {
             if (timeout != null) {
                 handover.reportOutage(call, Math.max(0, timeout.deadlineNanos() - loop.nanoTime()));
             }
-            // Also when the user completes the future, by cancel() or otherwise.
+            // Also runs when the user completes the future, by cancel() or otherwise.
             CompletableFuture<T> unused =
                     future.whenComplete(
                             (any, thrown) -> {

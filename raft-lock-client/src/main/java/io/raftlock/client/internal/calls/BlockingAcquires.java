@@ -30,12 +30,12 @@ public final class BlockingAcquires {
         this.holds = holds;
     }
 
-    /** Takes up a detached hold; empty if it is over or somebody else has. */
+    /** Takes up a detached hold. Returns empty if it has expired or was already taken up. */
     public Optional<LockGrant> takeUp(AcquireSpec spec) {
-        AcquireCall call = askOnce(spec);
+        AcquireCall call = attemptOnce(spec);
         Optional<Hold> hold = received(call);
         if (hold.isEmpty() && call.promise().get().isPresent()) {
-            // Its maxHold was over before this thread ran. A cancel restores the reservation.
+            // Its time limit passed before this thread ran. A cancel restores the reservation.
             handover.cancel(call);
         }
         return hold.map(HeldGrant.factory(holds));
@@ -60,11 +60,11 @@ public final class BlockingAcquires {
 
     /** Tries once, without waiting in the queue and regardless of interrupts. */
     public Optional<Hold> tryOnce(AcquireSpec spec) {
-        return received(askOnce(spec));
+        return received(attemptOnce(spec));
     }
 
-    /** Returns the call once the cluster has settled it. */
-    private AcquireCall askOnce(AcquireSpec spec) {
+    /** Submits an acquire that does not queue, and returns it once it is settled. */
+    private AcquireCall attemptOnce(AcquireSpec spec) {
         AcquireCall call = submit(spec, WaitMode.NONE);
         call.promise().await(loop, context.requestDeadline());
         if (handover.giveUp(call, ClientMetrics.Outcome.FAILED)) {
@@ -108,8 +108,8 @@ public final class BlockingAcquires {
     }
 
     /**
-     * Waits a little longer if the first answer may still arrive. The loop knows, and otherwise
-     * ends the call.
+     * Waits past the deadline if the first response may still arrive. The loop decides whether it
+     * may, and ends the call if not.
      */
     private void awaitFirstAnswer(AcquireCall call, long deadline) {
         try {

@@ -3,7 +3,7 @@ package io.raftlock.client.internal.calls;
 import io.raftlock.client.internal.bridge.ClientContext;
 import io.raftlock.client.internal.hold.WatchedHolds;
 
-/** Everything that the threads of an application can ask of a client. */
+/** The entry points through which application threads call a client. */
 public record Calls(
         ClientContext context,
         BlockingAcquires blocking,

@@ -17,7 +17,9 @@ import io.raftlock.protocol.Response;
 
 import java.util.concurrent.RejectedExecutionException;
 
-/** Changes what no session owns: permits of semaphores, and latches. Any thread. */
+/**
+ * Runs commands on state that no session owns: semaphore sizes and latches. For use by any thread.
+ */
 public final class Commands {
     private final SupervisedLoop loop;
     private final ClientContext context;
@@ -30,7 +32,7 @@ public final class Commands {
     }
 
     /**
-     * Has the cluster carry out a command once, and returns the answer. Regardless of interrupts.
+     * Runs a command once in the cluster, and returns the response. Not interruptible.
      *
      * @throws ClusterUnavailableException if the command could not be sent in time: it has no
      *     effect
@@ -38,18 +40,19 @@ public final class Commands {
      * @throws LockRefusedException if the cluster refuses it
      */
     public Response run(LockName name, CommandCall.Factory request) {
-        return accepted(name, ask(name, request));
+        return requireAccepted(name, ask(name, request));
     }
 
     /** As {@link #run}, for a command that sets a lifetime. */
     public Response runWithLifetime(LockName name, CommandCall.Factory request) {
-        return accepted(name, understood("set a lifetime for", name, ask(name, request)));
+        return requireAccepted(
+                name, requireSupported("set a lifetime for", name, ask(name, request)));
     }
 
     /**
-     * Deletes a latch, or the number that a resize has set. Fails as {@link #run} does.
+     * Deletes a latch, or undoes the resize of a semaphore. Fails as {@link #run} does.
      *
-     * @return false if there was none
+     * @return false if there was nothing to delete
      */
     public boolean delete(LockName name, LockMode.Kind kind) {
         Response answer =
@@ -61,18 +64,18 @@ public final class Commands {
             return false;
         }
         String action = kind == LockMode.Kind.LATCH ? "delete the latch" : "reset the semaphore";
-        Response unused = accepted(name, understood(action, name, answer));
+        Response unused = requireAccepted(name, requireSupported(action, name, answer));
         return true;
     }
 
-    private static Response understood(String action, LockName name, Response answer) {
+    private static Response requireSupported(String action, LockName name, Response answer) {
         if (isRefusal(answer, ErrorCode.UNSUPPORTED_VERSION)) {
             throw Errors.tooOld(action, name);
         }
         return answer;
     }
 
-    private static Response accepted(LockName name, Response answer) {
+    private static Response requireAccepted(LockName name, Response answer) {
         if (answer instanceof Response.Refused refused) {
             throw Errors.refusal(name, refused);
         }
@@ -110,7 +113,10 @@ public final class Commands {
         return loop.nanoTime();
     }
 
-    /** Returns false if the command was sent, so that it may still take effect. */
+    /**
+     * Withdraws an unsent command. Returns false if it may have been sent, and so may still take
+     * effect.
+     */
     private boolean withdraw(CommandCall call) {
         CallPromise<Boolean> withdrawn = CallPromise.forThisThread(loop);
         loop.execute(

@@ -23,11 +23,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
-/** A grant in the hands of a user. */
+/** The {@link LockGrant} through which an application uses a hold. */
 public final class HeldGrant implements LockGrant {
     private static final ClientLog LOG = new ClientLog(HeldGrant.class);
 
-    /** Made in advance, so that a release does not fail for lack of memory before it has begun. */
+    /** Preallocated, so that a release does not fail for lack of memory before it has begun. */
     private static final CompletableFuture<Void> RELEASED = CompletableFuture.completedFuture(null);
 
     private final Hold hold;

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
-/** What owners do with the locks that they hold. Any thread. */
+/** Releases, extends and detaches holds for their owners. For use by any thread. */
 public final class HoldCalls {
 
     private final SupervisedLoop loop;
@@ -58,10 +58,10 @@ public final class HoldCalls {
     }
 
     /**
-     * Releases, and waits for the answer or the end of the session unless the hold's options say
-     * otherwise.
+     * Releases the hold and, unless its options say otherwise, waits for the response or the end of
+     * the session.
      *
-     * @throws LockLostException if the hold had ended before
+     * @throws LockLostException if the hold had already ended
      */
     public void release(Hold hold) {
         try {
@@ -71,7 +71,10 @@ public final class HoldCalls {
         }
     }
 
-    /** Nobody can release a hold whose hand-over has failed, so it has to end with its session. */
+    /**
+     * Abandons the session. Nobody can release a hold that failed to pass between the loop and its
+     * owner, so it must end with the session.
+     */
     OutOfMemoryError giveUpSession(OutOfMemoryError cause) {
         loop.generation().fail(cause);
         return cause;
@@ -91,11 +94,12 @@ public final class HoldCalls {
     }
 
     /**
-     * Sets another end for the hold, and waits for the answer or the end of the session. Calls for
-     * one hold must not overlap: the last one to be answered need not be the last to take effect.
+     * Sets a new deadline for the hold, and waits for the response or the end of the session. Calls
+     * for one hold must not overlap, because the last to be answered is not necessarily the last to
+     * take effect.
      *
-     * @throws LockLostException if the hold was lost before
-     * @throws IllegalMonitorStateException if the hold was released before
+     * @throws LockLostException if the hold was already lost
+     * @throws IllegalMonitorStateException if the hold was already released
      */
     public void extend(Hold hold, Duration time) {
         long holdMillis = Durations.holdMillis("the duration of an extension", time);
@@ -133,9 +137,9 @@ public final class HoldCalls {
     }
 
     /**
-     * Ends the hold, and leaves the lock taken.
+     * Ends the hold, but leaves the lock reserved.
      *
-     * @throws LockLostException if the hold had ended before
+     * @throws LockLostException if the hold had already ended
      */
     DetachedHold detach(Hold hold, long reservedMillis) {
         long secret = newSecret();
@@ -152,7 +156,7 @@ public final class HoldCalls {
         return ApiAccess.get().detachedHold(hold.label(), hold.grantedToken(), secret);
     }
 
-    /** Returns the time for which a hold is to be reserved, if it can be detached. */
+    /** Checks that the hold can be detached, and returns the duration of its reservation. */
     static long reservedMillis(Hold hold, Duration longest) {
         if (!hold.isSingleMutex()) {
             throw new IllegalArgumentException("only a single mutex can be detached");
@@ -168,7 +172,10 @@ public final class HoldCalls {
         return secret;
     }
 
-    /** Ends the hold here. If it was over, fails the promise and returns false. */
+    /**
+     * Marks the hold as released in the client. If it had already ended, fails the promise and
+     * returns false.
+     */
     private boolean end(Hold hold, CallPromise<Hold> promise) {
         if (hold.startRelease()) {
             watched.remove(hold);
@@ -179,7 +186,7 @@ public final class HoldCalls {
         return false;
     }
 
-    /** Returns whether the lock stays with this client, and completes the promise if so. */
+    /** Returns whether the lock stays cached, and completes the promise if so. */
     private static boolean staysCached(Hold hold, CallPromise<Hold> promise) {
         CachedLock cached = hold.cached();
         if (cached != null && cached.keep()) {

@@ -24,30 +24,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Locks that threads hold within this client alone, since the cluster is out of reach. Owned by the
- * loop.
+ * The holds that this client has granted locally because the cluster was unreachable. They exclude
+ * only its own callers. Owned by the loop.
  */
 final class LocalHolds implements Lender {
-    private static final int FEW = 100;
+    private static final int MIN_PRUNE_THRESHOLD = 100;
 
     private final Loop loop;
     private final Callbacks callbacks;
     private final Consumer<AcquireCall> submit;
     private final Map<LockName, Hold> holds = new HashMap<>();
 
-    /** Calls for locks that are held here, whether or not they would take one here themselves. */
+    /** The calls that wait for locally held locks, whatever their own policy for outages. */
     private final Set<AcquireCall> waiting = new LinkedHashSet<>();
 
-    /** Holds of the cluster that threads have lost, and may still rely on. */
+    /** Holds granted by the cluster that are lost, but that their threads may still rely on. */
     private final List<Hold> lost = new ArrayList<>();
 
-    private int mostLost = FEW;
+    private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
     /** The call that is being granted, which a failure may interrupt. */
     private @Nullable AcquireCall granting;
 
     /**
-     * @param submit starts a call again that has waited here
+     * @param submit resubmits a call that has waited for a local hold
      */
     LocalHolds(Loop loop, Callbacks callbacks, Consumer<AcquireCall> submit) {
         this.loop = loop;
@@ -55,7 +55,7 @@ final class LocalHolds implements Lender {
         this.submit = submit;
     }
 
-    /** Lets the call wait if a thread holds one of its locks here; otherwise returns false. */
+    /** Queues the call if one of its locks is held locally, and returns whether it did. */
     boolean await(AcquireCall call) {
         if (holds.isEmpty() || call.lock().names().stream().noneMatch(holds::containsKey)) {
             return false;
@@ -69,7 +69,7 @@ final class LocalHolds implements Lender {
         return List.copyOf(waiting);
     }
 
-    /** The call no longer waits, if it did. */
+    /** Removes the call if it is waiting. */
     void giveUp(AcquireCall call) {
         waiting.remove(call);
     }
@@ -104,25 +104,25 @@ final class LocalHolds implements Lender {
         next.forEach(submit);
     }
 
-    /** The cluster's hold has ended, and its thread may not know. */
+    /** Remembers a lost hold while its thread may be unaware of the loss. */
     void remember(Hold ended) {
-        if (lost.size() >= mostLost) {
+        if (lost.size() >= pruneThreshold) {
             lost.removeIf(hold -> !hold.isReliedOn());
-            mostLost = FEW + 2 * lost.size();
+            pruneThreshold = MIN_PRUNE_THRESHOLD + 2 * lost.size();
         }
         if (ended.isReliedOn()) {
             lost.add(ended);
         }
     }
 
-    /** Whether a thread may still rely on a hold of that lock, which it has lost. */
+    /** Whether a thread has lost the lock and may still rely on it. */
     boolean isReliedOn(LockName name) {
         return lost.stream().anyMatch(hold -> hold.names().contains(name) && hold.isReliedOn());
     }
 
     /**
-     * Goes on after a failure of the client, which has ended all calls and timers. The holds stay:
-     * they have no lease that would give their threads time to stop.
+     * Recovers from an internal failure, which has ended all calls and timers. The holds are kept,
+     * because they have no lease that would give their threads time to stop.
      */
     void restart() {
         waiting.clear();
@@ -134,7 +134,7 @@ final class LocalHolds implements Lender {
         holds.values().forEach(Hold::startTimer);
     }
 
-    /** The client is closed. */
+    /** Ends all holds and fails all waiting calls when the client is closed. */
     void close() {
         List.copyOf(holds.values()).forEach(hold -> hold.lose(LossReason.CLIENT_CLOSED, callbacks));
         holds.clear();

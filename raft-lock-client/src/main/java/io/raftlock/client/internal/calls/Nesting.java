@@ -11,20 +11,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks the holds that each thread has acquired one within another; see {@link
- * ExtraTerm#NESTED_IN}. For use by any thread.
+ * Tracks each thread's nested holds; see {@link ExtraTerm#NESTED_IN}. For use by any thread.
  *
- * <p>A hold counts only while all those around it last. So a thread that keeps acquiring grants and
- * passing them on to others cannot bypass a set for ever.
+ * <p>A hold counts only while all enclosing holds last. A thread that keeps acquiring grants and
+ * passing them on therefore cannot bypass a waiting lock set forever.
  */
 final class Nesting {
     /**
-     * The outermost first. A hold that stays after a call is in a {@link WeakReference}, because a
-     * thread may outlive the client and the application.
+     * Each thread's holds, outermost first. A hold that remains after a call returns is kept in a
+     * {@link WeakReference}, because a thread may outlive the client and the application.
      */
     private final ThreadLocal<List<Object>> stacks = ThreadLocal.withInitial(ArrayList::new);
 
-    /** Tells the call which hold it is nested in, unless the cluster can see that by its owner. */
+    /**
+     * Tells the call which hold it is nested in, unless the cluster can infer that from the owner.
+     */
     void begin(AcquireCall call) {
         List<Object> stack = stacks.get();
         Hold innermost = null;

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A time in which no leader serves the client. When it has lasted for longer than a change of
- * leader takes, the outage counts as known, and acquires that do not wait for the cluster are
- * refused. Owned by the loop.
+ * Tracks a period in which no leader serves the client. An outage is <i>declared</i> once it has
+ * lasted longer than a leader change takes. From then on, acquires whose policy is not to wait are
+ * refused or served locally. Owned by the loop.
  */
 final class Outage {
     private final Loop loop;
@@ -23,11 +23,11 @@ final class Outage {
     private Loop.Timer timer = Loop.Timer.NONE;
     private long sinceNanos;
     private boolean hasBegun;
-    private boolean isKnown;
+    private boolean isDeclared;
     private boolean hasRefused;
 
     /**
-     * @param tolerance after which the outage is known
+     * @param tolerance how long an outage lasts before it is declared
      */
     Outage(Loop loop, Endpoints endpoints, Duration tolerance) {
         this.loop = loop;
@@ -36,40 +36,44 @@ final class Outage {
     }
 
     /**
-     * The client needs a leader and has none. Does nothing if that was so before.
+     * Starts an outage, unless one is in progress. Called when the client needs a leader and has
+     * none.
      *
-     * @param whenKnown runs unless the outage ends first
+     * @param whenDeclared runs unless the outage ends first
      */
-    void begin(Runnable whenKnown) {
+    void begin(Runnable whenDeclared) {
         if (!hasBegun) {
             hasBegun = true;
             sinceNanos = loop.nanoTime();
             timer =
                     loop.schedule(
                             () -> {
-                                isKnown = true;
-                                whenKnown.run();
+                                isDeclared = true;
+                                whenDeclared.run();
                             },
                             toleranceNanos);
         }
     }
 
-    /** A leader serves the client, or the client needs none. */
+    /** Ends the outage, because a leader serves the client or the client needs none. */
     void end() {
         timer.cancel();
         hasBegun = false;
-        isKnown = false;
+        isDeclared = false;
         hasRefused = false;
     }
 
     /** Whether the call may wait for the cluster. */
     boolean letsWait(AcquireCall call) {
-        return !isKnown || call.spec().whenUnavailable() == UnavailablePolicy.WAIT;
+        return !isDeclared || call.spec().whenUnavailable() == UnavailablePolicy.WAIT;
     }
 
-    /** Whether the call must not wait for the cluster any longer, but needs no answer from it. */
+    /**
+     * Whether the call must fall back to a local hold. If so, that counts as a refusal for {@link
+     * #hasRefused}.
+     */
     boolean isLocal(AcquireCall call) {
-        boolean isLocal = isKnown && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
+        boolean isLocal = isDeclared && call.spec().whenUnavailable() == UnavailablePolicy.LOCAL;
         hasRefused |= isLocal;
         return isLocal;
     }
@@ -80,10 +84,12 @@ final class Outage {
      * @return whether it failed
      */
     boolean refuse(AcquireCall call) {
-        return isKnown && call.spec().whenUnavailable() == UnavailablePolicy.REFUSE && fail(call);
+        return isDeclared
+                && call.spec().whenUnavailable() == UnavailablePolicy.REFUSE
+                && fail(call);
     }
 
-    /** Fails the call, as the cluster is out of reach. */
+    /** Fails the call because the cluster is unreachable. */
     boolean fail(AcquireCall call) {
         hasRefused = true;
         long millis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sinceNanos);
@@ -91,7 +97,10 @@ final class Outage {
         return call.fail(() -> Errors.unavailable(Duration.ofMillis(millis), failures));
     }
 
-    /** Whether a call was refused in this outage: then the client has to notice its end. */
+    /**
+     * Whether a call was refused during this outage, in which case the client must detect when it
+     * ends.
+     */
     boolean hasRefused() {
         return hasRefused;
     }

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Questions to the cluster, which need no session and change nothing. For use by any thread. */
+/** Read-only requests to the cluster, which need no session. For use by any thread. */
 public final class Queries {
     private final ClientContext context;
     private final SupervisedLoop loop;
@@ -50,7 +50,7 @@ public final class Queries {
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
-            // Nodes that have no details have no locks with several holders either.
+            // Nodes that are too old to report details do not support shared locks either.
             return status;
         }
     }
@@ -65,7 +65,7 @@ public final class Queries {
         return ask(DescribeCalls.details(name, CallPromise.forThisThread(loop)));
     }
 
-    /** Sends a request that changes nothing; empty if the answer is that the lock is free. */
+    /** Sends a read-only request. Returns empty if the lock is free. */
     public <T extends Response> Optional<T> inspect(
             LockName name, Request request, Class<T> answer) {
         return ask(
@@ -85,7 +85,10 @@ public final class Queries {
         return Duration.ofNanos(loop.nanoTime() - start);
     }
 
-    /** Reads do not go through the log, so they would overtake releases that were not awaited. */
+    /**
+     * Runs a query after the outstanding async releases. Reads bypass the log, and would otherwise
+     * overtake them.
+     */
     private <T> Optional<T> ask(DescribeCalls.DescribeCall<T> call) {
         return await(
                 call,

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One candidate, on a thread of its own: it waits for the lock of the election, and serves a term
- * whenever it gets it. So no other callback can delay an election or a revocation. Other threads
- * may query its state and make it resign.
+ * A candidate that waits for the election's lock, and serves a term each time it acquires it. It
+ * has its own thread, so that no other callback can delay an election or a revocation. Other
+ * threads may query its state and make it resign.
  */
 final class Campaign implements Candidate, Runnable {
     private static final ClientLog LOG = new ClientLog(Campaign.class);
@@ -43,7 +43,7 @@ final class Campaign implements Candidate, Runnable {
     // Guarded by this.
     private boolean hasResigned;
 
-    /** Ends what the candidate's thread waits for. */
+    /** Wakes the candidate's thread from its current wait. */
     private Runnable wake = () -> {};
 
     Campaign(ClusterLock lock, AcquireOptions options, Role role, ClientContext context) {
@@ -76,7 +76,7 @@ final class Campaign implements Candidate, Runnable {
         try {
             long pauseNanos;
             HeldGrant grant = acquire();
-            // Not try-with-resources, which fails if both throw the JVM's one OutOfMemoryError.
+            // Not try-with-resources, which fails if both throw the JVM's shared OutOfMemoryError.
             try {
                 pauseNanos = lead(grant);
             } finally {
@@ -94,22 +94,22 @@ final class Campaign implements Candidate, Runnable {
     }
 
     private HeldGrant acquire() {
-        if (!wakeBy(Thread.currentThread()::interrupt)) {
+        if (!setWakeAction(Thread.currentThread()::interrupt)) {
             throw new CancellationException("the candidate has resigned");
         }
         try {
-            return lock.acquirePatiently(options);
+            return lock.acquireAsCandidate(options);
         } finally {
-            boolean unused = wakeBy(() -> {});
+            boolean unused = setWakeAction(() -> {});
             // The interrupt was meant for the wait alone.
             unused = Thread.interrupted();
         }
     }
 
-    /** Returns the pause before the next campaign, in nanoseconds. */
+    /** Serves one term, and returns the pause before the next campaign, in nanoseconds. */
     private long lead(HeldGrant grant) {
         Term term = Term.begin(grant, context.platform());
-        if (!wakeBy(term::end) || term.isOver()) {
+        if (!setWakeAction(term::end) || term.isOver()) {
             return 0;
         }
         leading = term;
@@ -122,7 +122,7 @@ final class Campaign implements Candidate, Runnable {
 
     private void pause(long nanos) {
         CallPromise<Boolean> over = CallPromise.forThisThread(loop);
-        if (wakeBy(() -> over.complete(true))) {
+        if (setWakeAction(() -> over.complete(true))) {
             over.await(loop, loop.nanoTime() + nanos);
         }
     }
@@ -132,11 +132,11 @@ final class Campaign implements Candidate, Runnable {
     }
 
     /**
-     * Sets what a resignation does to the candidate's thread from now on.
+     * Sets the action that wakes the candidate's thread on resignation.
      *
      * @return false if the candidate has resigned already
      */
-    private synchronized boolean wakeBy(Runnable action) {
+    private synchronized boolean setWakeAction(Runnable action) {
         wake = action;
         return !hasResigned;
     }
@@ -148,8 +148,8 @@ final class Campaign implements Candidate, Runnable {
     }
 
     /**
-     * Returns a future of the end of the candidacy, or nothing if this is the candidate's own
-     * thread, which must not wait for itself.
+     * Returns a future that completes when the candidacy ends, or empty if this is the candidate's
+     * own thread, which must not wait for itself.
      */
     Optional<CompletableFuture<Void>> end() {
         return Thread.currentThread() == thread ? Optional.empty() : Optional.of(ended);

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The users' view of an election. */
+/** An election whose leader is the holder of a lock. */
 record ClusterElection(LockName lockName, ClusterLock lock, Queries queries, Elections elections)
         implements LeaderElection {
 

@@ -17,14 +17,14 @@ import io.raftlock.protocol.Response;
 import java.time.Duration;
 
 /**
- * The users' view of a latch.
+ * A handle to a latch in the cluster.
  *
- * @param gate a lock that can be had once the latch is open, and then by all
+ * @param gate a lock that is granted to all callers once the latch is open
  */
 record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands commands)
         implements DistributedLatch {
 
-    /** Checks a count that a latch is to have. */
+    /** Checks that the initial count is within bounds. */
     static void require(int count) {
         if (count < 1 || count > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
@@ -90,12 +90,12 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         return ((Response.Counted) answer).remaining();
     }
 
-    // The latch belongs to no session: who waits when one is lost goes on in the next.
+    // A latch belongs to no session, so a waiter that loses its session continues in the next one.
 
     @Override
     public void await() throws InterruptedException {
         while (!isOpenInThisSession()) {
-            // The next session.
+            // Retry in a new session.
         }
     }
 
@@ -132,7 +132,10 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
         }
     }
 
-    /** Quotas and the memory limit bound waits, and an open latch needs none. */
+    /**
+     * Rethrows the refusal, unless a limit caused it and the latch is open. Quotas and the memory
+     * limit apply to waits, and an open latch needs no wait.
+     */
     private void requireOpenDespite(LockRefusedException refused) {
         if (refused.code() != RefusalCode.LIMIT_REACHED || remaining() > 0) {
             throw refused;

@@ -33,7 +33,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The users' view of a lock. Has no state of its own, so all objects of one name are the same lock.
+ * A handle to a lock in the cluster. It is stateless, so all of a client's handles with the same
+ * key are the same lock.
  */
 final class ClusterLock implements DistributedLock {
     private final LockKey key;
@@ -42,8 +43,8 @@ final class ClusterLock implements DistributedLock {
     private final AtomicLong ownerNumbers;
 
     /**
-     * @param threadOwners the client's threads as owners
-     * @param ownerNumbers the last owner number used, of threads and grants alike
+     * @param threadOwners each thread's holds in this client
+     * @param ownerNumbers the last owner number assigned to a thread or a grant
      */
     ClusterLock(
             LockKey key,
@@ -147,8 +148,8 @@ final class ClusterLock implements DistributedLock {
         return acquire(options, UnaryOperator.identity());
     }
 
-    /** Acquires for a candidate, which may wait for as long as its program runs. */
-    HeldGrant acquirePatiently(AcquireOptions options) {
+    /** Acquires for a candidate, which may wait for as long as the application runs. */
+    HeldGrant acquireAsCandidate(AcquireOptions options) {
         return acquire(options, AcquireSpec::patient);
     }
 
@@ -213,7 +214,10 @@ final class ClusterLock implements DistributedLock {
         return ApiAccess.get().runAsync(this, longest, options, body, tracing().captureContext());
     }
 
-    /** Acquires the lock for this thread, or only counts up if the thread holds it already. */
+    /**
+     * Acquires the lock for this thread, or only increments the hold count if the thread holds it
+     * already.
+     */
     private <X extends Exception> boolean acquireForThread(
             AcquireOptions options, Attempt<X> attempt) throws X {
         Objects.requireNonNull(options, "options");
@@ -247,8 +251,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * Clears the interrupt flag when it throws, as the methods of {@link
-     * java.util.concurrent.locks.Lock} do.
+     * Acquires the lock for this thread, and clears the interrupt flag if interrupted, as {@link
+     * java.util.concurrent.locks.Lock} specifies.
      */
     private boolean acquireInterruptibly(
             AcquireOptions options, Attempt<InterruptedException> attempt)
@@ -298,7 +302,8 @@ final class ClusterLock implements DistributedLock {
     }
 
     /**
-     * A thread that holds nothing keeps no state: it may outlive the client and the application.
+     * Removes the state of a thread that holds nothing, since it may outlive the client and the
+     * application.
      */
     private void removeIfIdle(ThreadOwner thread) {
         if (thread.isIdle()) {

@@ -3,7 +3,7 @@ package io.raftlock.client.internal.locks;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.DistributedReadWriteLock;
 
-/** The users' view of a read-write lock. */
+/** A handle to a read-write lock in the cluster. */
 record ClusterReadWriteLock(DistributedLock readLock, DistributedLock writeLock)
         implements DistributedReadWriteLock {
 

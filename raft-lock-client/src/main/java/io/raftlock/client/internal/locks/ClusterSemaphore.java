@@ -21,14 +21,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The users' view of a semaphore.
+ * A handle to a semaphore in the cluster.
  *
- * @param sibling makes the lock of which each hold takes the wanted permits
+ * @param sibling a lock of the same client, from which a lock for each requested number of permits
+ *     is derived
  */
 record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock sibling)
         implements DistributedSemaphore {
 
-    /** Checks a number of permits that a semaphore is to have. */
+    /** Checks that the number of permits is within bounds. */
     static void require(int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
@@ -114,7 +115,10 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
         return lock;
     }
 
-    /** A name sorts before all others that begin with it, so its entries are on the first page. */
+    /**
+     * Returns the number of permits stored by a resize, or else the declared number. A name sorts
+     * before all others with that prefix, so its entries are on the first page.
+     */
     private int permitsWhileUnused() {
         Request request = new Request.ListStored("", lockName.value(), "", 1);
         return calls.queries().inspect(lockName, request, Response.Stored.class).stream()
@@ -128,7 +132,10 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
                 .orElse(permits);
     }
 
-    /** Only the cluster knows the number in force, which a resize may have raised. */
+    /**
+     * Returns a lock that takes the given number of permits. It may exceed the declared number,
+     * since only the cluster knows whether a resize has raised that.
+     */
     private DistributedLock lock(int wanted) {
         if (wanted < 1 || wanted > LockMode.MAX_PERMITS) {
             throw Errors.impossiblePermits(lockName, permits, wanted);

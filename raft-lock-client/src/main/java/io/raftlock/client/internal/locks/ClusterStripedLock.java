@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.zip.CRC32;
 
 /**
- * The users' view of a striped lock.
+ * A handle to a striped lock in the cluster.
  *
- * @param sibling makes the lock of each stripe
+ * @param sibling a lock of the same client, from which the lock of each stripe is derived
  */
 public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
         implements StripedLock {

@@ -65,7 +65,7 @@ public final class Elections {
             LockName name, Consumer<? super Optional<LockInfo>> observer) {
         LeaderPoll poll = new LeaderPoll(name, observer, loop, router, context.callbacks());
         try {
-            poll.askIn(0);
+            poll.schedulePoll(0);
         } catch (RejectedExecutionException closed) {
             throw Errors.closed();
         }

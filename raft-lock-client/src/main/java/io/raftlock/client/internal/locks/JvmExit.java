@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * blocks until all shutdown hooks have ended, so a hook must not wait for it without a limit.
  */
 final class JvmExit {
-    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SHUTDOWN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private JvmExit() {}
@@ -26,15 +26,18 @@ final class JvmExit {
     static boolean await(CompletableFuture<?> future, Loop loop) {
         CallPromise<Boolean> done = CallPromise.forThisThread(loop);
         CompletableFuture<?> unused = future.whenComplete((any, thrown) -> done.complete(true));
-        while (!done.isSettled() && !hasBegun()) {
+        while (!done.isSettled() && !isShuttingDown()) {
             done.await(loop, loop.nanoTime() + CHECK_NANOS);
         }
-        done.await(loop, loop.nanoTime() + GRACE_NANOS);
+        done.await(loop, loop.nanoTime() + SHUTDOWN_WAIT_NANOS);
         return done.isSettled();
     }
 
-    /** The JDK has no query for this, but refuses changes of the hooks from then on. */
-    private static boolean hasBegun() {
+    /**
+     * Whether the JVM is shutting down. The JDK has no query for this, but rejects changes to the
+     * hooks during shutdown.
+     */
+    private static boolean isShuttingDown() {
         try {
             Runtime.getRuntime()
                     .removeShutdownHook(ClientThreads.daemon("never-started", () -> {}));

@@ -51,19 +51,18 @@ final class LeaderPoll implements LeaderElection.Observation {
     }
 
     /**
-     * Asks after the delay. Any thread.
+     * Schedules the next poll. Any thread.
      *
      * @throws RejectedExecutionException if the client is closed
      */
-    void askIn(long nanos) {
-        DescribeCalls.DescribeCall<LockInfo> call =
-                DescribeCalls.holder(name, new Question().promise);
+    void schedulePoll(long nanos) {
+        DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
         // The call begins now, so that a restart of the client fails it instead of ending the
         // polls.
-        call.begin(loop, () -> loop.schedule(() -> ask(call), nanos));
+        call.begin(loop, () -> loop.schedule(() -> poll(call), nanos));
     }
 
-    private void ask(DescribeCalls.DescribeCall<LockInfo> call) {
+    private void poll(DescribeCalls.DescribeCall<LockInfo> call) {
         if (isClosed || router.keeper().state() == SessionState.CLOSED) {
             boolean unused = call.promise().giveUp();
         } else {
@@ -71,24 +70,24 @@ final class LeaderPoll implements LeaderElection.Observation {
         }
     }
 
-    private final class Question {
+    private final class Query {
         private final CallPromise<Optional<LockInfo>> promise =
                 CallPromise.withCallback(this::answered);
 
         private void answered() {
             try {
-                leaderIs(promise.get());
+                reportIfChanged(promise.get());
             } catch (RuntimeException failure) {
                 LOG.debug("could not ask for the leader of \"{}\"", name, failure);
-                askLater();
+                scheduleNextPoll();
             }
         }
     }
 
-    private void leaderIs(Optional<LockInfo> leader) {
+    private void reportIfChanged(Optional<LockInfo> leader) {
         Optional<FencingToken> token = leader.map(LockInfo::token);
         if (isClosed || (hasReported && token.equals(reported))) {
-            askLater();
+            scheduleNextPoll();
             return;
         }
         hasReported = true;
@@ -98,15 +97,15 @@ final class LeaderPoll implements LeaderElection.Observation {
                     try {
                         observer.accept(leader);
                     } finally {
-                        // Only now, so that the observer's calls never overlap.
-                        askLater();
+                        // Scheduled afterwards, so that calls to the observer never overlap.
+                        scheduleNextPoll();
                     }
                 });
     }
 
-    private void askLater() {
+    private void scheduleNextPoll() {
         try {
-            askIn(PERIOD_NANOS);
+            schedulePoll(PERIOD_NANOS);
         } catch (RejectedExecutionException closed) {
             LOG.debug("the client is closed; no longer observing \"{}\"", name);
         }

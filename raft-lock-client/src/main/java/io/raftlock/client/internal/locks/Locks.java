@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Makes the objects through which an application uses each kind of lock. For use by any thread. */
+/**
+ * Creates the handles through which an application uses each kind of lock. For use by any thread.
+ */
 public final class Locks {
     private final Calls calls;
     private final Elections elections;
 
-    /** The last owner number used, of threads and grants alike. */
+    /** The last owner number assigned to a thread or a grant. */
     private final AtomicLong ownerNumbers = new AtomicLong();
 
     private final ThreadLocal<ThreadOwner> threadOwners = ThreadOwner.perThread(ownerNumbers);

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * How many {@code unlock} calls threads still owe for holds whose loss they have been told of.
- * Those calls free nothing and throw; this provides the reason. Kept by the client and not by the
- * threads, because many threads never make these calls, and a thread may outlive the client. For
- * use by any thread.
+ * Counts the {@code unlock} calls that threads still owe for holds already reported as lost. Those
+ * calls release nothing, and throw with the loss reason stored here. The counts are kept in the
+ * client, not in thread-locals, because many threads never make these calls and a thread may
+ * outlive the client. For use by any thread.
  */
 final class OwedUnlocks {
     /**
-     * Limit for each thread. The oldest are forgotten: their {@code unlock} then reports that the
-     * lock is not held.
+     * The maximum number of locks tracked per thread. The oldest are forgotten: their {@code
+     * unlock} then reports that the lock is not held.
      */
     private static final int MAX_NAMES = 1_000;
 
@@ -53,8 +53,8 @@ final class OwedUnlocks {
     }
 
     /**
-     * Counts one unlock of the calling thread, and returns the result that {@link #reason} had
-     * before.
+     * Records one unlock by the calling thread. Returns the loss reason, or null if no unlock was
+     * owed.
      */
     synchronized @Nullable LossReason countUnlock(LockKey lock) {
         PerThread unlocks = threads.get(Thread.currentThread());

@@ -13,13 +13,13 @@ import java.util.random.RandomGenerator;
 sealed interface Role {
 
     /**
-     * Returns when the candidate has stopped working as the leader.
+     * Acts as the leader, and returns once that work has stopped.
      *
      * @return how long it pauses before it campaigns again, in nanoseconds
      */
     long serve(Term term, String election, Loop loop);
 
-    /** Leads until the term is ended from outside, and tells a listener of both ends. */
+    /** Leads until the term is ended from outside, and notifies a listener of its start and end. */
     record Listening(LeaderListener listener) implements Role {
         private static final ClientLog LOG = new ClientLog(Campaign.class);
 
@@ -80,7 +80,7 @@ sealed interface Role {
                             thrown);
                 }
             }
-            // Only a task that keeps ending early by itself is held back for longer and longer.
+            // The backoff grows only while the task keeps ending early on its own.
             if (term.isOver() || loop.nanoTime() - start >= LONGEST_PAUSE_NANOS) {
                 pauses.reset();
             }

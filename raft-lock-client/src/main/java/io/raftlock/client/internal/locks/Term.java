@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * One leadership of a candidate. Owned by the candidate's thread; any thread may end it or ask for
- * its token.
+ * One period in which a candidate is the leader, unrelated to a Raft term. Owned by the candidate's
+ * thread; any thread may end it or ask for its token.
  */
 final class Term implements LossWatcher.Watch {
     private final Loop loop;
@@ -35,7 +35,7 @@ final class Term implements LossWatcher.Watch {
         this.over = CallPromise.forThisThread(platform.loop());
     }
 
-    /** Begins a term that ends when the grant is lost or an operator frees its lock. */
+    /** Begins a term that ends when the grant is lost or a forced release begins. */
     static Term begin(HeldGrant grant, Platform platform) {
         Term term = new Term(grant, platform);
         grant.whenRevoked(term::end);
@@ -51,17 +51,20 @@ final class Term implements LossWatcher.Watch {
         return isOver() ? Optional.empty() : Optional.of(grant.token());
     }
 
-    /** Ends the term, and interrupts its work unless that is the caller. Never blocks. */
+    /** Ends the term, and interrupts the worker thread unless that is the caller. Never blocks. */
     void end() {
         over.complete(true);
         Thread working = worker;
         if (working != null && working != Thread.currentThread()) {
-            // An interrupt closes the channel that the thread is blocked on, which can take long.
+            // An interrupt closes the channel that the thread is blocked on, which can be slow.
             background.execute(this::interruptWorker);
         }
     }
 
-    /** Interrupts the work if {@link #end} has not, for lack of a loop, a thread or memory. */
+    /**
+     * Interrupts the worker once the hold has run out, in case {@link #end} could not for lack of a
+     * loop, a thread or memory.
+     */
     @Override
     public long check() {
         long leftNanos = grant.leftNanos();
@@ -88,7 +91,10 @@ final class Term implements LossWatcher.Watch {
         }
     }
 
-    /** Runs the task, which is interrupted once if the term ends. No interrupt outlasts it. */
+    /**
+     * Runs the task, which is interrupted once if the term ends. The interrupt flag is cleared
+     * afterwards.
+     */
     void run(LeaderTask task) throws Exception {
         setWorker(Thread.currentThread());
         try {

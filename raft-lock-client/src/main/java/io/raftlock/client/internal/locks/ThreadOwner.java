@@ -22,15 +22,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One thread as an owner of locks in one client: its holds, and losses that it has not been told
- * of. Used and kept by that thread alone.
+ * One thread's holds in one client, including lost holds that have not been reported to it yet.
+ * Confined to that thread.
  */
 final class ThreadOwner {
     private final long number;
     private final OwedUnlocks owed;
     private final Map<LockKey, Reentrant> holds = new HashMap<>();
 
-    /** Those that are uses of cached locks: the cluster does not know whose they are. */
+    /** The holds that use cached locks, whose current owner the cluster does not know. */
     private final Set<LockKey> cached = new LinkedHashSet<>();
 
     /** The set that each name is held in. */
@@ -48,14 +48,14 @@ final class ThreadOwner {
 
     /**
      * @param number unique among the owners of the client
-     * @param owed of all threads of the client
+     * @param owed shared by all threads of the client
      */
     private ThreadOwner(long number, OwedUnlocks owed) {
         this.number = number;
         this.owed = owed;
     }
 
-    /** Returns the client's threads as owners, numbered by the counter. */
+    /** Returns a thread-local that creates each thread's owner, numbered by the counter. */
     static ThreadLocal<ThreadOwner> perThread(AtomicLong counter) {
         // A thread that holds nothing keeps its number but no object of this library: it may
         // outlive the client and the application.
@@ -68,21 +68,22 @@ final class ThreadOwner {
         return number;
     }
 
-    /** Whether this thread holds nothing and has been told of all losses. */
+    /** Whether this thread holds nothing and has been notified of all losses. */
     boolean isIdle() {
         return holds.isEmpty();
     }
 
     /**
-     * Counts up if this thread holds the lock; false if it has to acquire it.
+     * Increments the hold count if this thread holds the lock. Returns false if it has to acquire
+     * it.
      *
-     * @throws LockLostException if this thread held the lock and lost it, and is told so now: an
-     *     outer block relies on that hold
+     * @throws LockLostException if this thread has lost the lock and the loss has not been reported
+     *     yet, because an outer block relies on that hold
      */
     boolean reenter(LockKey lock) {
-        LockLostException lost = markLossTold(lock);
-        // A writer that becomes a reader relies on that hold, and the reverse.
-        LockLostException counterpartLost = markLossTold(lock.counterpart());
+        LockLostException lost = takeUnreportedLoss(lock);
+        // A downgrade relies on the write hold, and an upgrade on the read hold.
+        LockLostException counterpartLost = takeUnreportedLoss(lock.counterpart());
         if (lost != null || counterpartLost != null) {
             throw lost != null ? lost : counterpartLost;
         }
@@ -97,8 +98,11 @@ final class ThreadOwner {
         return true;
     }
 
-    /** Returns the exception that tells this thread of a loss, or null if there is none to tell. */
-    private @Nullable LockLostException markLossTold(LockKey lock) {
+    /**
+     * Marks a loss of the lock as reported. Returns the exception to throw, or null if there is
+     * none.
+     */
+    private @Nullable LockLostException takeUnreportedLoss(LockKey lock) {
         Reentrant found = holds.get(lock);
         LossReason lost = found == null ? null : found.hold.lossReason();
         if (found == null || lost == null) {
@@ -121,10 +125,10 @@ final class ThreadOwner {
     }
 
     /**
-     * Checks that this thread holds none of the wanted locks as part of something else.
+     * Checks that this thread holds none of the wanted locks under another key, alone or in a set.
      *
      * @throws LockRefusedException if it does
-     * @throws LockLostException if it did and lost it, and is told so now
+     * @throws LockLostException if it has lost such a hold and the loss has not been reported yet
      */
     void requireNoOverlap(LockKey wanted) {
         if (!wanted.mode().equals(LockMode.MUTEX) || (sets.isEmpty() && !wanted.isSet())) {
@@ -132,7 +136,7 @@ final class ThreadOwner {
         }
         for (LockName name : wanted.names()) {
             LockKey held = sets.getOrDefault(name, new LockKey(name, LockMode.MUTEX));
-            LockLostException lost = markLossTold(held);
+            LockLostException lost = takeUnreportedLoss(held);
             if (lost != null) {
                 throw lost;
             }
@@ -149,9 +153,9 @@ final class ThreadOwner {
         return read == null ? null : read.hold;
     }
 
-    /** The exception of an upgrade has told this thread of the loss of its read hold, if any. */
+    /** Marks a loss of the read hold as reported, since the failed upgrade throws for it. */
     void upgradeFailed(LockKey wanted) {
-        LockLostException unused = markLossTold(wanted.counterpart());
+        LockLostException unused = takeUnreportedLoss(wanted.counterpart());
     }
 
     /** Returns the numbers of the acquires whose cached locks this thread is using. */
@@ -166,8 +170,8 @@ final class ThreadOwner {
     }
 
     /**
-     * Returns how often this thread holds the lock. If the thread has lost the lock, the answer 0
-     * tells it so.
+     * Returns this thread's hold count. If the lock was lost, returning 0 counts as reporting the
+     * loss.
      */
     int count(LockKey lock) {
         Reentrant found = holds.get(lock);
@@ -182,7 +186,7 @@ final class ThreadOwner {
         return found.count;
     }
 
-    /** Returns how long this thread holds the lock for certain; 0 if it does not. */
+    /** Returns how long this thread's hold is guaranteed to last, or 0 if it has none. */
     long leftNanos(LockKey lock) {
         Reentrant found = holds.get(lock);
         return found == null ? 0 : found.hold.leftNanos();
@@ -207,9 +211,9 @@ final class ThreadOwner {
     }
 
     /**
-     * Counts down.
+     * Decrements the hold count.
      *
-     * @return the hold to release if that was the last count, or null
+     * @return the hold to release if the count reached zero, or null
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if it was lost
      */
@@ -239,7 +243,9 @@ final class ThreadOwner {
         }
     }
 
-    /** The thread is told of the loss, and may acquire the lock again from now on. */
+    /**
+     * Records that the thread was notified of the loss, after which it may acquire the lock again.
+     */
     private void markTold(LockKey lock, int unlocksLeft, LossReason lost) {
         Reentrant ended = holds.get(lock);
         forget(lock);
