@@ -19,10 +19,10 @@ import java.util.function.ToIntFunction;
 /**
  * Encodes a record as its components in the order of their declaration, and a list as its size and
  * its elements. A subclass defines the encoding of all other types, and of records that differ from
- * this rule or are too frequent for reflection. For use by any thread.
+ * this rule or are too frequent for reflection. Thread-safe.
  *
- * @param <I> what is read from
- * @param <O> what is written to
+ * @param <I> the input type
+ * @param <O> the output type
  * @param <E> thrown if the input is invalid or the output fails
  */
 public abstract class RecordCodec<I, O, E extends Exception> {
@@ -47,7 +47,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
 
     protected abstract void writeCode(O out, int code) throws E;
 
-    /** Reads the size of a list, and refuses one that would take much memory. */
+    /** Reads the size of a list, and rejects one that would take too much memory. */
     protected abstract int readSize(I in) throws E;
 
     protected abstract void writeSize(O out, int size) throws E;
@@ -59,7 +59,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         encodings.put(type, new Encoding<>(reader, (Writer<O, Object, E>) writer));
     }
 
-    /** Defines an enum as its code. {@code of} throws if it does not know the code. */
+    /** Registers an enum that is encoded as its code. {@code of} must throw for an unknown code. */
     protected final <T> void defineEnum(Class<T> type, IntFunction<T> of, ToIntFunction<T> code) {
         define(
                 type,
@@ -75,7 +75,9 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         }
     }
 
-    /** Defines a sealed interface as the code of the variant, followed by its record. */
+    /**
+     * Registers a sealed interface that is encoded as the variant's code, followed by its record.
+     */
     protected final <T> void defineVariants(Class<T> type, Map<Integer, Class<? extends T>> codes) {
         if (!codes.values().containsAll(List.of(type.getPermittedSubclasses()))) {
             throw new IllegalArgumentException("a variant of " + type + " has no code");
@@ -100,7 +102,10 @@ public abstract class RecordCodec<I, O, E extends Exception> {
                 });
     }
 
-    /** Defines a record as its first components; see {@link #readFirst}. */
+    /**
+     * Registers a record of which only the first {@code count} components are encoded; see {@link
+     * #readFirst}.
+     */
     protected final <T> void defineFirst(Class<T> type, int count) {
         define(
                 type,
@@ -116,7 +121,10 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         encodingOf(record.getClass()).writer().write(out, record);
     }
 
-    /** Reads the first components of a record that has a public constructor for just these. */
+    /**
+     * Reads the first {@code count} components of a record, which must have a public constructor
+     * for exactly those.
+     */
     public final <T> T readFirst(I in, Class<T> type, int count) throws E {
         return type.cast(shapeOf(type).read(in, count));
     }
@@ -176,7 +184,7 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         final Class<?> record;
         final List<Part> parts = new ArrayList<>();
 
-        /** The constructors that take the first components, by the number of these. */
+        /** The constructors that take a prefix of the components, indexed by parameter count. */
         final Constructor<?>[] constructors;
 
         Shape(Class<?> record) {

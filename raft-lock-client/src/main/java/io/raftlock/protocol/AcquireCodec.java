@@ -6,7 +6,10 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.List;
 
-/** Acquires and take-ups on the wire: the options of version 2 precede the acquire of version 1. */
+/**
+ * Encodes and decodes acquires and take-ups. The options added in version 2 precede the fields of
+ * version 1.
+ */
 final class AcquireCodec {
     private static final int QUEUE = 1;
     private static final int UNTIMED = 2;
@@ -26,7 +29,7 @@ final class AcquireCodec {
         WireCodec.writeNumbers(out, acquire);
         WireCodec.writeName(out, lock.name());
         out.writeLong(lock.owner());
-        // Version 1 has one flag here, and takes any other value than 0 for it.
+        // Version 1 reads this byte as a boolean, and treats any nonzero value as true.
         out.writeByte((acquire.queue() ? QUEUE : 0) | (lock.terms().isUntimed() ? UNTIMED : 0));
         out.writeLong(lock.maxHoldMillis());
         WireCodec.writeText(out, lock.metadata());

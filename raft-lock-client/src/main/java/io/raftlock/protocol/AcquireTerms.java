@@ -3,15 +3,15 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * Terms of an acquire that most do without.
+ * The less common options of an acquire.
  *
- * @param minHoldMillis for how long after the grant the lock stays taken, though its hold ends
+ * @param minHoldMillis how long after the grant the lock stays unavailable, even if the hold ends
  *     earlier
- * @param others locks that are acquired together with the named one: all of them or none
- * @param isUntimed whether the owner does nothing else until it has the lock, however long that
- *     takes. Owners that wait like this for each other would wait for ever.
+ * @param others the locks to acquire atomically with the named one
+ * @param isUntimed whether the owner blocks without a timeout until it has the lock. Such waits can
+ *     deadlock
  * @param isCached whether the client wants to keep the lock after its use, until it is recalled
- * @param inUse numbers of the acquires whose cached locks the owner is using while it waits
+ * @param inUse the numbers of the acquires whose cached locks the owner is using while it waits
  */
 public record AcquireTerms(
         long minHoldMillis,
@@ -27,12 +27,12 @@ public record AcquireTerms(
         inUse = List.copyOf(inUse);
     }
 
-    /** Makes terms that have nothing to do with cached locks. */
+    /** Creates terms without caching options. */
     public AcquireTerms(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         this(minHoldMillis, others, isUntimed, false, List.of());
     }
 
-    /** Returns the terms; the usual ones share an object, as there may be millions. */
+    /** Returns the terms, using shared instances for the common cases, as there may be millions. */
     public static AcquireTerms of(long minHoldMillis, List<LockName> others, boolean isUntimed) {
         if (minHoldMillis == 0 && others.isEmpty()) {
             return isUntimed ? UNTIMED : NONE;
@@ -40,14 +40,14 @@ public record AcquireTerms(
         return new AcquireTerms(minHoldMillis, others, isUntimed);
     }
 
-    /** Returns the same terms, but for what concerns cached locks. */
+    /** Returns a copy with the given caching options. */
     public AcquireTerms withCaching(boolean cached, List<Long> used) {
         return cached || !used.isEmpty()
                 ? new AcquireTerms(minHoldMillis, others, isUntimed, cached, used)
                 : of(minHoldMillis, others, isUntimed);
     }
 
-    /** Whether the terms say anything about cached locks. */
+    /** Whether any caching option is set. */
     public boolean hasCaching() {
         return isCached || !inUse.isEmpty();
     }

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** Immutable bytes, compared by their content. */
 public final class Bytes {
-    private static final int SHOWN = 16;
+    private static final int MAX_BYTES_SHOWN = 16;
 
     private final byte[] value;
 
@@ -38,7 +38,7 @@ public final class Bytes {
 
     @Override
     public String toString() {
-        String start = HexFormat.of().formatHex(value, 0, Math.min(value.length, SHOWN));
+        String start = HexFormat.of().formatHex(value, 0, Math.min(value.length, MAX_BYTES_SHOWN));
         return value.length + " bytes " + start;
     }
 }

@@ -3,9 +3,9 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * Where clients reach the members of a cluster.
+ * The client addresses of a cluster's members.
  *
- * @param version of the membership; another membership has another version
+ * @param version the membership version, which changes with the membership
  * @param addresses each as {@code host:port}
  */
 public record ClientAddresses(long version, List<String> addresses) {

@@ -1,4 +1,4 @@
 package io.raftlock.protocol;
 
-/** How a client describes itself to people. Only quotas depend on it. */
+/** A client's human-readable description of itself. Its name also identifies it for quotas. */
 public record ClientMetadata(String name, String host, long pid) {}

@@ -1,16 +1,17 @@
 package io.raftlock.protocol;
 
 /**
- * Why a session or a hold ended without a request of its owner. The codes are part of the protocol.
+ * Why a session or a hold ended without a request from its owner. The codes are part of the
+ * protocol.
  */
 public enum EndReason {
-    /** No keep-alive arrived within the time to live of the session. */
+    /** No keep-alive arrived within the session's TTL. */
     SESSION_EXPIRED(1),
     /** The client closed the session. */
     SESSION_CLOSED(2),
-    /** The longest hold that the acquire asked for is over. */
+    /** The hold reached its time limit. */
     MAX_HOLD_REACHED(3),
-    /** An operator has freed the lock. Since version 2. */
+    /** An operator forced the release. Since version 2. */
     FORCED(4);
 
     private final int code;

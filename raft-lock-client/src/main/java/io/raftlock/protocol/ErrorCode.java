@@ -7,10 +7,10 @@ public enum ErrorCode {
     /** A value in the request is out of bounds. */
     MALFORMED(2),
     UNSUPPORTED_VERSION(3),
-    /** The session does not exist: it expired, was closed, or never was. */
+    /** The session does not exist: it expired, was closed, or was never opened. */
     SESSION_EXPIRED(4),
     /**
-     * The client may not do that: the secret is not the session's, the connection is not attached
+     * The request is not permitted: the secret is not the session's, the connection is not attached
      * to it, or its user lacks the right. The message says which.
      */
     DENIED(5),
@@ -25,20 +25,22 @@ public enum ErrorCode {
     QUEUE_FULL(11),
     /** The acquire was cancelled before it arrived or while it waited. */
     CANCELLED(12),
-    /** The client has acknowledged the answer of this request, which is no longer kept. */
+    /** The client has acknowledged the response to this request, which is no longer kept. */
     ALREADY_COMPLETED(13),
-    /** The cluster keeps too many answers that the session has not acknowledged. */
+    /** The session has too many unacknowledged responses. */
     TOO_MANY_REQUESTS(14),
     TOO_MANY_SESSIONS(15),
     /** The name is in use for another kind of lock. */
     WRONG_KIND(16),
     /** Waiting would close a cycle of owners that wait for each other. */
     DEADLOCK(17),
-    /** A reader asked for the write lock. */
+    /** A reader asked for the write lock while another reader was already waiting to upgrade. */
     UPGRADE_NOT_ALLOWED(18),
-    /** The members or users cannot be changed like that now. The message says why. */
+    /**
+     * The requested change, such as to members or users, is not possible now. The message says why.
+     */
     CHANGE_REFUSED(19),
-    /** The cluster keeps as many of these as it can, or a quota is used up. */
+    /** A cluster limit or a quota has been reached. */
     LIMIT_REACHED(20),
     /** The acquire asks for more permits than the semaphore has. Since version 3. */
     TOO_MANY_PERMITS(21);

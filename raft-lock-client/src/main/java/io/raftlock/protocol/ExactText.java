@@ -10,7 +10,7 @@ import java.util.Arrays;
  * its coders, which can report it, are several times slower for a name.
  */
 public final class ExactText {
-    /** What the fast conversion makes of malformed bytes. */
+    /** The character that the fast conversion substitutes for malformed bytes. */
     private static final char REPLACEMENT = '\uFFFD';
 
     private ExactText() {}

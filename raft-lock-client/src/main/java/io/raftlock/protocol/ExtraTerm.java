@@ -3,20 +3,20 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of an acquire that have no place in {@link AcquireTerms}, which is released and gains
- * no components. A constant here is all that the wire, the log and snapshots need to carry one to
- * the state machine. Its value is a number, and 0 means that it is not set.
+ * Additional acquire options. They cannot go into {@link AcquireTerms}, whose components are frozen
+ * since its release. Adding a constant here is enough to carry an option through the wire, the log
+ * and snapshots. Its value is a number, and 0 means that it is not set.
  */
 public enum ExtraTerm {
     /**
-     * 1 for a cached acquire on behalf of callers that wait in their client. It gets spare tokens
-     * although others wait, and a recall with them.
+     * Set to 1 for a cached acquire on behalf of callers queued in the client. It gets spare tokens
+     * even if the lock has waiters, along with a recall.
      */
     HAND_OFF(128, 6),
 
     /**
-     * The number of the acquire whose lock the calling thread took last and still holds. A hint,
-     * with which the acquire bypasses the sets that wait for that thread. Since version 4.
+     * The number of the acquire whose lock the calling thread took last and still holds. This hint
+     * lets the acquire bypass the sets that wait for that thread. Since version 4.
      */
     NESTED_IN(129, 7);
 
@@ -24,8 +24,10 @@ public enum ExtraTerm {
     private final int format;
 
     /**
-     * @param field from 128 on, so that a node that does not know it refuses the acquire; above
-     *     that of the constant before
+     * Declares an option.
+     *
+     * @param field at least 128, so that a node that does not know it refuses the acquire, and
+     *     greater than that of the previous constant
      */
     ExtraTerm(int field, int format) {
         this.field = field;
@@ -37,7 +39,7 @@ public enum ExtraTerm {
         return field;
     }
 
-    /** The first format of log entries and snapshots that has it. */
+    /** The first format of log entries and snapshots that supports it. */
     public int format() {
         return format;
     }

@@ -29,7 +29,7 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
         return values.isEmpty();
     }
 
-    /** Returns the first format that has all of them; 0 if there are none. */
+    /** Returns the first format that supports all these terms; 0 if there are none. */
     public int format() {
         return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
     }

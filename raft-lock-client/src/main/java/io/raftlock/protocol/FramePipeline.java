@@ -25,14 +25,14 @@ public final class FramePipeline {
         pipeline.addLast(frames(), new ResponseWriter(), new RequestReader());
     }
 
-    /** Appends the frame with its length in front. */
+    /** Appends the frame with its length prefix. */
     public static void writeFrame(RequestFrame frame, ByteBuf out) {
         int start = beginFrame(out);
         MessageCodec.encode(frame, out);
         endFrame(out, start);
     }
 
-    /** Appends the frame with its length in front. */
+    /** Appends the frame with its length prefix. */
     public static void writeFrame(ResponseFrame frame, ByteBuf out) {
         int start = beginFrame(out);
         MessageCodec.encode(frame, out);

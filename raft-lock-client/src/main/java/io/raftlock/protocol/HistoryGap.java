@@ -1,12 +1,12 @@
 package io.raftlock.protocol;
 
 /**
- * A stretch of the log from which the history lacks some or all holds. Its times are as in {@link
+ * A range of the log for which the history lacks some or all holds. Its times are as in {@link
  * HoldRecord}. Internal, not public API.
  *
- * @param afterPosition the stretch begins after this position
- * @param lastPosition and includes this one
- * @param count of the missing holds, or 0 if unknown
+ * @param afterPosition the start of the range, exclusive
+ * @param lastPosition the end of the range, inclusive
+ * @param count the count of the missing holds, or 0 if unknown
  */
 public record HistoryGap(
         Kind kind,
@@ -18,7 +18,7 @@ public record HistoryGap(
 
     /** Which holds are missing. */
     public enum Kind implements HoldRecord.Coded {
-        /** Any: the node was down, fell behind, or could not write. */
+        /** Any hold may be missing: the node was down, fell behind, or could not write. */
         NOT_RECORDED(1),
         DELETED_LOST(2),
         DELETED_LONG(3),
@@ -61,7 +61,7 @@ public record HistoryGap(
         return afterPosition < other.lastPosition && other.afterPosition < lastPosition;
     }
 
-    /** Returns the part of this gap that the other, overlapping one has too. */
+    /** Returns the intersection with an overlapping gap. */
     HistoryGap intersection(HistoryGap other) {
         HistoryGap start = afterPosition >= other.afterPosition ? this : other;
         HistoryGap end = lastPosition <= other.lastPosition ? this : other;

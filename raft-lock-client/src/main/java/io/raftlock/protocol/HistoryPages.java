@@ -23,10 +23,10 @@ public final class HistoryPages {
     }
 
     /**
-     * Returns the page, completed by another node's response to the same request. Any response but
-     * a page is ignored.
+     * Merges another node's response to the same request into the page. A response that is not a
+     * history page is ignored.
      *
-     * @param most ended holds on the result
+     * @param most the maximum number of ended holds in the result
      */
     public static Response.History complete(Response.History page, Response response, int most) {
         if (!(response instanceof Response.History other) || !fillsGap(other, page)) {
@@ -43,14 +43,14 @@ public final class HistoryPages {
         List<HoldRecord> holds = new ArrayList<>(page.holds());
         holds.removeIf(hold -> hold.outcome() != HoldRecord.Outcome.HELD);
         for (HoldRecord hold : other.holds()) {
-            // The next hold after one that only the other node has.
+            // It may be the successor of a hold that only the other node recorded.
             if (hold.outcome() == HoldRecord.Outcome.HELD
                     && other.position() >= page.position()
                     && isNew(hold, page)) {
                 holds.add(hold);
             }
         }
-        // Either page may hold more, as the next hold after a token does not count.
+        // A page may exceed the limit, which does not count the hold that follows a token.
         int room = Math.max(most, page.holds().size());
         ended.values().stream().limit(room).forEach(holds::add);
         return new Response.History(
@@ -64,8 +64,8 @@ public final class HistoryPages {
     }
 
     /**
-     * Returns the first page of a search, with a later page's unrecorded stretches as well. A node
-     * that served the first may not have answered for the later one.
+     * Returns the first page of a search, with the unrecorded ranges of a later page added. A node
+     * that served the first page may not have responded for the later one.
      */
     public static Response.History withGapsOf(Response.History first, Response.History later) {
         List<HistoryGap> gaps = new ArrayList<>(first.gaps());
@@ -85,7 +85,7 @@ public final class HistoryPages {
                 first.otherNodes());
     }
 
-    /** Whether the page has no word of this hold, or of a current or later one of its lock. */
+    /** Whether the page contains neither this hold nor a current or later hold of its lock. */
     private static boolean isNew(HoldRecord held, Response.History page) {
         return page.holds().stream()
                 .filter(hold -> hold.name().equals(held.name()))

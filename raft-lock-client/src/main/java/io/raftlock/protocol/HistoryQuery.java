@@ -1,13 +1,13 @@
 package io.raftlock.protocol;
 
 /**
- * Selects holds from the history. An empty text or 0 matches all. Internal, not public API.
+ * Selects holds from the history. An empty string or 0 matches all. Internal, not public API.
  *
- * @param name of the lock, or the prefix of the names
- * @param sinceMillis holds that had not ended by then, since the epoch
- * @param untilMillis holds that had begun by then, since the epoch
+ * @param name the name of the lock, or the prefix of the names
+ * @param sinceMillis selects holds that had not ended by this epoch time
+ * @param untilMillis selects holds that had begun by this epoch time
  * @param client the name of a client, its host or its user
- * @param token the hold that had this token, and the next one of its lock
+ * @param token selects the hold that had this token, and the next one of its lock
  */
 public record HistoryQuery(
         String name,

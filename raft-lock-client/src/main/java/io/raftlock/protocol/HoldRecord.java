@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param session 0 for a key or a reservation
  * @param user empty without authentication
  * @param forcedBy the user who forced its end, or empty
- * @param reason that this user gave, or empty
+ * @param reason the reason that this user gave, or empty
  */
 public record HoldRecord(
         Id id,
@@ -37,14 +37,14 @@ public record HoldRecord(
     /**
      * Identifies a record, and is the same on all nodes.
      *
-     * @param position of the entry that ended the hold, on the scale of fencing tokens
-     * @param ordinal among the holds that this entry ended
+     * @param position the position of the entry that ended the hold, on the scale of fencing tokens
+     * @param ordinal the index among the holds that this entry ended
      */
     public record Id(long position, int ordinal) implements Comparable<Id> {
-        /** Of a hold that has not ended. */
+        /** The id of a hold that has not ended. */
         public static final Id OPEN = new Id(Long.MAX_VALUE, 0);
 
-        /** Before all records. */
+        /** Sorts before all records. */
         public static final Id START = new Id(0, 0);
 
         /**
@@ -176,7 +176,7 @@ public record HoldRecord(
         return Math.max(id.position(), lastToken + 1);
     }
 
-    /** Returns the number of characters in its texts. */
+    /** Returns the total length of its strings, in characters. */
     public int textLength() {
         return name.value().length()
                 + client.name().length()

@@ -9,10 +9,12 @@ import java.util.Optional;
  * after losing its data has no users, and serves everybody.
  */
 public final class IgnoredCredentials {
-    /** The request for the leader, on a connection with a login or a client certificate. */
+    /**
+     * The request to send to the leader, over a connection with a login or a client certificate.
+     */
     public static final Request QUESTION = new Request.DescribeCaller("");
 
-    /** The user as whom a cluster serves callers that it does not authenticate. */
+    /** The user that a cluster assigns to unauthenticated callers. */
     private static final String ANYONE = "anyone";
 
     private static final String ADVICE =
@@ -24,7 +26,7 @@ public final class IgnoredCredentials {
     /**
      * Returns a warning if the answer to {@link #QUESTION} shows that the credentials are ignored.
      *
-     * @param login null if the caller has shown only a certificate
+     * @param login null if the caller presented only a certificate
      */
     public static Optional<String> warning(@Nullable Login login, Response answer) {
         boolean isAnyone =

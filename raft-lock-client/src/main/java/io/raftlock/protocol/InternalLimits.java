@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Page sizes and caps that must affect no result. The simulation draws tiny ones. Internal, not
- * public API.
+ * Page sizes and caps that must not affect any result. The simulation picks tiny values for them.
+ * Internal, not public API.
  *
  * @param waitsPerKeepAlive requests that one keep-alive asks about
  * @param recallsPerKeepAlive recalls that its response repeats
- * @param deferredTries tries for cached locks that the leader keeps until their clients respond
- * @param expiries of sessions, and of leases, that the leader has in flight
- * @param cachedLocks of one client
+ * @param deferredTries non-waiting acquires of cached locks that the leader defers until the
+ *     caching clients respond
+ * @param expiries expiries of sessions, and of holds, that the leader has in flight
+ * @param cachedLocks locks that one client caches
  */
 public record InternalLimits(
         int waitsPerKeepAlive,
@@ -22,7 +23,10 @@ public record InternalLimits(
     public static final InternalLimits STANDARD =
             new InternalLimits(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE, 128, 1_024, 512, 10_000);
 
-    /** The forced releases that the cluster remembers for a session. Part of the log format. */
+    /**
+     * The number of forced releases that the cluster remembers for a session. Part of the log
+     * format.
+     */
     public static final int FORCED_RELEASES_KEPT = 128;
 
     /** Splits request numbers over keep-alives. There is at least one page. */

@@ -3,11 +3,11 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * What a {@link KeyTransaction} found. Since version 3.
+ * The result of a {@link KeyTransaction}. Since version 3.
  *
  * @param trueTests has a bit for each test that was true; bit 0 is the first test
  * @param hasTaken whether a free name became a key
- * @param keys in the order of the transaction's names
+ * @param keys the keys in the order of the transaction's names
  */
 public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
     public KeyResult {
@@ -15,11 +15,11 @@ public record KeyResult(long trueTests, boolean hasTaken, List<Key> keys) {
     }
 
     /**
-     * One name. Each component is empty or 0 where the name is not a key.
+     * The result for one name. Each component is empty or 0 if the name is not a key.
      *
-     * @param value before the transaction, if that reads values
-     * @param ttlMillis that was left before the transaction; 0 without an expiry
-     * @param token after the transaction; 0 for a key from before a restore
+     * @param value the value before the transaction, if the transaction reads values
+     * @param ttlMillis the TTL before the transaction; 0 without an expiry
+     * @param token the token after the transaction; 0 for a key from before a restore
      */
     public record Key(Bytes value, long ttlMillis, long token) {
         public Key {

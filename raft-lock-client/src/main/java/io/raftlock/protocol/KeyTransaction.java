@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one command or script of the Redis port does to locks. A key is a hold without a session,
- * with a value. All tests see the locks as they are before the first step. Since version 3.
+ * The lock operations of one Redis command or script. A key is a hold without a session, with a
+ * value. All tests see the locks as they are before the first step. Since version 3.
  *
  * @param keys distinct names, to which tests and steps refer by index
- * @param steps of which at most one for each name may apply
- * @param readsValues whether the {@link KeyResult} has the values
+ * @param steps the guarded changes; at most one may apply to each name
+ * @param readsValues whether the {@link KeyResult} includes the values
  */
 public record KeyTransaction(
         List<LockName> keys, List<Test> tests, List<Step> steps, boolean readsValues) {
@@ -18,13 +18,15 @@ public record KeyTransaction(
     public static final int MAX_STEPS = 32;
     public static final int MAX_VALUE_BYTES = 512;
 
-    /** In place of an expiry. */
+    /** Indicates that a key does not expire. */
     public static final long NO_EXPIRY = 0;
 
-    /** In place of a value that a test or a step does not need. */
+    /** The placeholder for a test or step that needs no value. */
     public static final Bytes NO_VALUE = new Bytes(new byte[0]);
 
     /**
+     * Validates the transaction.
+     *
      * @throws IllegalArgumentException if a limit is exceeded, or an index or a time is invalid
      */
     public KeyTransaction {
@@ -49,7 +51,9 @@ public record KeyTransaction(
         }
     }
 
-    /** Returns the names that it takes if they are free and its tests agree. */
+    /**
+     * Returns the names that the transaction takes if they are free and the guards are satisfied.
+     */
     public List<LockName> taken() {
         List<LockName> taken = new ArrayList<>(1);
         for (Step step : steps) {
@@ -70,21 +74,24 @@ public record KeyTransaction(
         return false;
     }
 
-    /** A question about one name. */
+    /** A condition on one name. */
     public record Test(int key, Check check, Bytes value, long millis) {
         public Test {
             require(key >= 0 && value.length() <= MAX_VALUE_BYTES);
         }
     }
 
-    /** What a {@link Test} asks. All but {@link #EXISTS} are false for other holds than keys. */
+    /**
+     * What a {@link Test} checks. All except {@link #EXISTS} are false for a hold that is not a
+     * key.
+     */
     public enum Check {
         /** The name is in use in any way. */
         EXISTS(1),
         IS_KEY(2),
         VALUE_IS(3),
         VALUE_STARTS_WITH(4),
-        /** The key has an expiry, and less than that many milliseconds are left. */
+        /** The key has an expiry, and its TTL is less than the test's {@code millis}. */
         TTL_BELOW(5),
         /** See {@link KeyVersion#toTest}. Since version 4 and log format 7. */
         VERSION_IS(6);
@@ -118,19 +125,19 @@ public record KeyTransaction(
     public record Guard(long ifTrue, long ifFalse) {
         public static final Guard ALWAYS = new Guard(0, 0);
 
-        /** Whether it agrees with these results; see {@link KeyResult#trueTests}. */
+        /** Whether these test results satisfy the guard; see {@link KeyResult#trueTests}. */
         public boolean admits(long trueTests) {
             return (trueTests & ifTrue) == ifTrue && (trueTests & ifFalse) == 0;
         }
     }
 
-    /** A change that is made if its guard agrees. */
+    /** A change that is made if its guard is satisfied. */
     public record Step(Guard guard, Change change) {}
 
     /**
-     * A change of one name.
+     * A change to one name.
      *
-     * @param millis from when the request takes effect, or {@link #NO_EXPIRY}
+     * @param millis the duration, counted from when the request takes effect, or {@link #NO_EXPIRY}
      */
     public record Change(int key, Action action, Bytes value, long millis) {
         public Change {
@@ -138,18 +145,20 @@ public record KeyTransaction(
         }
     }
 
-    /** What a {@link Change} does. If the name is not as it needs, nothing at all is changed. */
+    /**
+     * What a {@link Change} does. If its precondition fails, the whole transaction has no effect.
+     */
     public enum Action {
-        /** Makes a key of a free name. */
+        /** Creates a key under a free name. */
         TAKE(1),
-        /** Sets the value and the expiry of a key. Another value gets a new token. */
+        /** Sets the value and the expiry of a key. A different value gets a new token. */
         REPLACE(2),
         DELETE(3),
         /** Sets the expiry of a key. */
         EXPIRE(4),
         /** Adds to the time that a key has left. */
         PROLONG(5),
-        /** Makes a key of a mutex that the session holds, with the same token. */
+        /** Converts a mutex that the session holds into a key with the same token. */
         ADOPT(6);
 
         private final int code;

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * The state of a name, for the Redis port's {@code WATCH}. Internal, not public API.
  *
- * @param token of the key, or 0 if the name is free or has another kind of holder
- * @param deadlineMillis of the key on the cluster clock, or 0
+ * @param token the token of the key, or 0 if the name is free or has another kind of holder
+ * @param deadlineMillis the deadline of the key on the cluster clock, or 0
  */
 public record KeyVersion(boolean exists, long token, long deadlineMillis) {
 

@@ -16,7 +16,7 @@ public final class KindTable<K extends Enum<K>> {
     private final List<@Nullable K> byCode = new ArrayList<>(Collections.nCopies(CODES, null));
     private final IdentityHashMap<Class<?>, K> byType = new IdentityHashMap<>();
 
-    /** Indexes the kinds. A record that has several is found under the first. */
+    /** Indexes the kinds. A record with several kinds maps to the first. */
     public KindTable(K[] kinds, ToIntFunction<K> code, Function<K, Class<?>> type) {
         for (K kind : kinds) {
             if (byCode.set(code.applyAsInt(kind), kind) != null) {

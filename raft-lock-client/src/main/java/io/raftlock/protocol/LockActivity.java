@@ -4,10 +4,10 @@ import java.util.Comparator;
 import java.util.function.ToLongFunction;
 
 /**
- * How busy a lock has been in the last minutes. Internal, not public API.
+ * A lock's activity over the last few minutes. Internal, not public API.
  *
- * @param failedTries tries that found it taken, and waits that were given up
- * @param waitedMillis by all its waiters together
+ * @param failedTries non-waiting acquires that found it held, plus abandoned waits
+ * @param waitedMillis the total wait time of all its waiters
  */
 public record LockActivity(LockName name, long grants, long failedTries, long waitedMillis) {
 

@@ -4,12 +4,12 @@ package io.raftlock.protocol;
  * How a hold shares its lock with others. Each lock has a number of permits, and a hold takes some
  * of them: all permits of a mutex, one or all of a read-write lock.
  *
- * @param permits that the hold takes
- * @param limit permits that the lock has; the same in all requests for one lock. For a semaphore,
- *     the number that the client declares: after a resize, a hold may take more
+ * @param permits the permits that the hold takes
+ * @param limit the lock's total number of permits; the same in all requests for one lock. For a
+ *     semaphore, the number that the client declares: after a resize, a hold may take more
  */
 public record LockMode(Kind kind, int permits, int limit) {
-    /** More than any lock has holders. */
+    /** The maximum number of permits, which exceeds the number of holders of any lock. */
     public static final int MAX_PERMITS = 1_000_000;
 
     public static final LockMode MUTEX = new LockMode(Kind.MUTEX, 1, 1);
@@ -17,9 +17,9 @@ public record LockMode(Kind kind, int permits, int limit) {
     public static final LockMode WRITE = new LockMode(Kind.READ_WRITE, MAX_PERMITS, MAX_PERMITS);
 
     /**
-     * Checks that the kind has such holds.
+     * Validates the mode.
      *
-     * @throws IllegalArgumentException if it has none
+     * @throws IllegalArgumentException if the permits or the limit are invalid for the kind
      */
     public LockMode {
         boolean isPossible =
@@ -54,7 +54,10 @@ public record LockMode(Kind kind, int permits, int limit) {
         MUTEX(0),
         READ_WRITE(1),
         SEMAPHORE(2),
-        /** Its limit is the count. Nobody gets in before it is counted down, and then all do. */
+        /**
+         * A latch, whose limit is its count. It blocks all waiters until the count reaches 0, and
+         * then admits them all.
+         */
         LATCH(3);
 
         private final int code;

@@ -3,16 +3,18 @@ package io.raftlock.protocol;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The name of a lock: 1 to 512 bytes of UTF-8 without control characters. Names are compared as
- * they are: two encodings of one accented letter are two names.
+ * The name of a lock: 1 to 512 bytes of UTF-8 without control characters. Names are compared
+ * without normalization: two encodings of one accented letter are two names.
  *
  * <p>Comparable only for hash maps: clients can choose thousands of names with the same hash code,
  * and a hash map finds one of those quickly only if they are comparable.
  */
 public record LockName(String value) implements Comparable<LockName> {
-    private static final int MOST_BYTES_PER_CHAR = 3;
+    private static final int MAX_BYTES_PER_CHAR = 3;
 
     /**
+     * Validates the name.
+     *
      * @throws IllegalArgumentException if the name is empty or too long, or contains a control
      *     character or an unpaired surrogate
      */
@@ -30,7 +32,7 @@ public record LockName(String value) implements Comparable<LockName> {
             requirePlain(codePoint, at);
             at += Character.charCount(codePoint);
         }
-        if (value.length() > ProtocolLimits.MAX_NAME_BYTES / MOST_BYTES_PER_CHAR) {
+        if (value.length() > ProtocolLimits.MAX_NAME_BYTES / MAX_BYTES_PER_CHAR) {
             requireShort(value.getBytes(StandardCharsets.UTF_8).length);
         }
     }

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a client asks for in an acquire, from its call to the replicated state. New options of an
- * acquire belong here.
+ * The arguments of an acquire, carried from the client's call to the replicated state. New options
+ * belong in {@link ExtraTerm}.
  *
- * @param owner number of the thread or grant, within the session, that is to hold the lock
- * @param maxHoldMillis after which the hold ends in any case; 0 for no limit
+ * @param owner the number of the thread or grant, within the session, that is to hold the lock
+ * @param maxHoldMillis the hold's time limit; 0 for none
  * @param metadata shown to anyone who asks for the holder of the lock
  */
 public record LockRequest(
@@ -19,18 +19,18 @@ public record LockRequest(
         LockMode mode,
         AcquireTerms terms) {
 
-    /** Makes a request for a mutex. */
+    /** Creates a request for a mutex. */
     public LockRequest(LockName name, long owner, long maxHoldMillis, String metadata) {
         this(name, owner, maxHoldMillis, metadata, LockMode.MUTEX);
     }
 
-    /** Makes a request without further terms. */
+    /** Creates a request without further terms. */
     public LockRequest(
             LockName name, long owner, long maxHoldMillis, String metadata, LockMode mode) {
         this(name, owner, maxHoldMillis, metadata, mode, AcquireTerms.NONE);
     }
 
-    /** Returns the names of all locks that are asked for. */
+    /** Returns the names of all requested locks. */
     public List<LockName> names() {
         if (!isSet()) {
             return List.of(name);
@@ -41,24 +41,24 @@ public record LockRequest(
         return names;
     }
 
-    /** Whether several locks are asked for. */
+    /** Whether this requests a lock set rather than a single lock. */
     public boolean isSet() {
         return !terms.others().isEmpty();
     }
 
-    /** Returns the same request of an owner that gives up some time. */
+    /** Returns a copy for an owner that may stop waiting. */
     public LockRequest timed() {
         return withUntimed(false);
     }
 
-    /** Returns the same request of an owner that does nothing else until it has the lock. */
+    /** Returns a copy for an owner that blocks until it has the lock. */
     public LockRequest untimed() {
         return withUntimed(true);
     }
 
     /**
-     * Returns the same request for a take-up that inherits the minimum hold of its reservation. A
-     * take-up never waits, so the flag of untimed waits says that; older clients never set it.
+     * Returns a copy for a take-up that inherits the minimum hold of its reservation. A take-up
+     * never waits, so the untimed flag is reused for this; older clients never set it.
      */
     public LockRequest keepingMinHold() {
         return withUntimed(true);
@@ -75,7 +75,7 @@ public record LockRequest(
                         .withCaching(terms.isCached(), terms.inUse()));
     }
 
-    /** Returns the same request, but for what concerns cached locks; see {@link AcquireTerms}. */
+    /** Returns a copy with the given caching options; see {@link AcquireTerms}. */
     public LockRequest withCaching(boolean isCached, List<Long> inUse) {
         boolean staysWithout = !isCached && inUse.isEmpty() && !terms.hasCaching();
         return staysWithout ? this : with(terms.withCaching(isCached, inUse));
@@ -85,7 +85,7 @@ public record LockRequest(
         return new LockRequest(name, owner, maxHoldMillis, metadata, mode, other);
     }
 
-    /** Whether version 1 of the protocol has all that is asked for. */
+    /** Whether protocol version 1 can express this request. */
     boolean isPlain() {
         return mode.equals(LockMode.MUTEX) && terms.minHoldMillis() == 0 && !isSet();
     }

@@ -3,12 +3,12 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * A lock in a list.
+ * A lock in a listing.
  *
- * @param holders the oldest first; some of them
- * @param holderCount how many there are
- * @param waiters in the order of the queue; some of them
- * @param waiterCount how many there are
+ * @param holders some or all holders, oldest first
+ * @param holderCount the total number of holders
+ * @param waiters some or all waiters, in queue order
+ * @param waiterCount the total number of waiters
  */
 public record LockSummary(
         LockName name,

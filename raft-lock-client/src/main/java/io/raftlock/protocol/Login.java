@@ -5,12 +5,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Who a client says that it is, and the secret that proves it. */
+/** A client's credentials: a user name and its secret. */
 public record Login(String user, String secret) {
 
     /**
-     * Returns what the cluster keeps of a secret. Secrets are 256 random bits, which nobody finds
-     * by trying: a plain hash protects them.
+     * Returns the hash that the cluster stores for a secret. Secrets are 256 random bits and cannot
+     * be brute-forced, so a plain hash suffices.
      */
     public static String hash(String secret) {
         try {

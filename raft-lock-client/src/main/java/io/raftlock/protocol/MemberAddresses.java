@@ -1,9 +1,9 @@
 package io.raftlock.protocol;
 
 /**
- * A member and where it is reached, each address as {@code host:port}.
+ * A member's id and addresses, each address as {@code host:port}.
  *
- * @param raft for the other members
- * @param client for clients
+ * @param raft the address for other members
+ * @param client the address for clients
  */
 public record MemberAddresses(String id, String raft, String client) {}

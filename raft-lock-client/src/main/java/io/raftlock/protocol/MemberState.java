@@ -1,6 +1,6 @@
 package io.raftlock.protocol;
 
-/** How far a node takes part in the cluster. The codes are part of the protocol. */
+/** A node's membership status. The codes are part of the protocol. */
 public enum MemberState {
     VOTER(1),
     /** Its node has to be started with an empty disk, or with its new addresses. */

@@ -1,6 +1,6 @@
 package io.raftlock.protocol;
 
-/** What an operator wants to change about the members of a cluster. */
+/** A membership change requested by an operator. */
 public sealed interface MembershipChange {
 
     /** A new node with an empty disk becomes a member. */
@@ -11,10 +11,10 @@ public sealed interface MembershipChange {
 
     /**
      * A node with an empty disk takes the place of a member. It may have the same id and addresses
-     * as that one, which then must have lost its disk.
+     * as the old member, provided that member has lost its disk.
      */
     record Replace(String id, MemberAddresses by) implements MembershipChange {}
 
-    /** The member with that id keeps its disk, and gets other addresses. */
+    /** The member with that id keeps its disk, and gets new addresses. */
     record Update(MemberAddresses member) implements MembershipChange {}
 }

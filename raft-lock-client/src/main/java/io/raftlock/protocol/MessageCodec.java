@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Encodes and decodes frames, without the length field in front. Golden files in the tests pin each
+ * Encodes and decodes frames, without the length prefix. Golden files in the tests pin each
  * encoding. Decoding accepts any input, and throws {@link ProtocolException} if it is not a frame.
  */
 public final class MessageCodec {

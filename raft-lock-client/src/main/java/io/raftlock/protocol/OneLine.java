@@ -1,13 +1,13 @@
 package io.raftlock.protocol;
 
-/** Makes text that somebody else has chosen safe to put into a log or onto a terminal. */
+/** Escapes untrusted text for a log or a terminal. */
 public final class OneLine {
     private OneLine() {}
 
     /**
      * Returns the text with an escape in place of each character that could end the line, reorder
      * it or hide in it: controls, format characters such as the bidirectional ones, line and
-     * paragraph separators, and code points that are no characters.
+     * paragraph separators, and code points that are not characters.
      */
     public static String of(String text) {
         StringBuilder line = new StringBuilder(text.length());

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The optional fields of version 2 at the end of a frame: number (1 byte), length (2 bytes), value.
  * Numbers are above 0 and ascend.
  *
- * @param field1 its value, or null if the frame does not have it: in a request, the version of the
- *     members that the client knows; in an answer, the members
- * @param field2 likewise; in a Hello, as whom the client asks
- * @param field3 likewise; see {@link RecallCodec}
- * @param extras the fields from {@link #FIRST_REQUIRED} on that are known
- * @param firstUnsupported the first field that the reader must know but does not, or 0
+ * @param field1 in a request, the membership version that the client knows; in a response, the
+ *     members; null if absent
+ * @param field2 the login of a {@link Request.Hello}; null if absent
+ * @param field3 see {@link RecallCodec}; null if absent
+ * @param extras the known fields numbered {@link #FIRST_REQUIRED} or higher
+ * @param firstUnsupported the first required field that the reader does not know, or 0
  */
 record OptionalFields(
         @Nullable ByteBuf field1,
@@ -43,7 +43,7 @@ record OptionalFields(
         out.writeLong(version);
     }
 
-    /** Appends a field whose value is what the task writes. */
+    /** Appends a field whose content is written by {@code value}. */
     static void append(ByteBuf out, int number, Runnable value) {
         out.writeByte(number);
         out.writeShort(0);
@@ -114,7 +114,7 @@ record OptionalFields(
         return new OptionalFields(field1, field2, field3, extras, firstUnsupported);
     }
 
-    /** Returns the version in a request, or {@link RequestFrame#NOT_ASKED}. */
+    /** Returns the membership version in a request, or {@link RequestFrame#NOT_ASKED}. */
     long knownMembers() {
         if (field1 == null) {
             return RequestFrame.NOT_ASKED;
@@ -124,12 +124,12 @@ record OptionalFields(
         return version;
     }
 
-    /** Returns the response with what its fields say. */
+    /** Returns the response with these fields merged in. */
     Response addTo(Response response) {
         return field3 == null ? response : RecallCodec.readField(field3, response);
     }
 
-    /** Returns the request with what its fields say. */
+    /** Returns the request with these fields merged in. */
     Request addTo(Request request) {
         if (field2 == null || !(request instanceof Request.Hello hello)) {
             Request read = field3 == null ? request : RecallCodec.readField(field3, request);
@@ -140,7 +140,7 @@ record OptionalFields(
         return new Request.Hello(hello.minVersion(), hello.maxVersion(), login);
     }
 
-    /** Returns the members in an answer, or null. */
+    /** Returns the members in a response, or null. */
     @Nullable ClientAddresses members() {
         if (field1 == null) {
             return null;

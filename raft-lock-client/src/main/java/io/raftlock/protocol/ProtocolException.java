@@ -1,6 +1,6 @@
 package io.raftlock.protocol;
 
-/** The bytes are not a message of this protocol. Their connection is of no further use. */
+/** Thrown when bytes are not a valid protocol message. The connection is unusable afterwards. */
 public final class ProtocolException extends RuntimeException {
     public ProtocolException(String message) {
         super(message);

@@ -13,49 +13,56 @@ public final class ProtocolLimits {
      */
     public static final int DEFAULT_GROUP = 0;
 
-    /** Length of a frame without its length field. */
+    /** The maximum length of a frame without its length field. */
     public static final int MAX_FRAME_BYTES = 64 * 1024;
 
     public static final int MAX_NAME_BYTES = 512;
 
-    /** Length of the metadata of a hold, and of each text that describes a client. */
+    /** The maximum length of the metadata of a hold, and of each string that describes a client. */
     public static final int MAX_METADATA_BYTES = 1024;
 
-    /** Members of a cluster. More than any cluster needs. */
+    /** The maximum number of members, which is more than any cluster needs. */
     public static final int MAX_MEMBERS = 9;
 
-    /** Length of an address in {@link ClientAddresses}. */
+    /** The maximum length of an address in {@link ClientAddresses}. */
     public static final int MAX_ADDRESS_BYTES = 512;
 
-    /** Addresses in {@link ClientAddresses}, so that they always fit into an answer. */
+    /**
+     * The maximum number of addresses in {@link ClientAddresses}, so that they always fit into a
+     * response.
+     */
     public static final int MAX_ADDRESSES = 16;
 
     /**
-     * Waiting acquires that one keep-alive asks about; a client with more asks about them in turn.
+     * The maximum number of queued acquires that one keep-alive asks about. A client with more uses
+     * several keep-alives.
      */
     public static final int MAX_PENDING_PER_KEEP_ALIVE = 2_000;
 
-    /** Requests of one session whose answers the client has not acknowledged. */
+    /** The maximum number of unacknowledged responses per session. */
     public static final int MAX_UNANSWERED_REQUESTS = 8_192;
 
-    /** Cached holds that one acquire names as in use. */
+    /** The maximum number of cached holds that one acquire declares as in use. */
     public static final int MAX_HOLDS_IN_USE = 64;
 
-    /** Locks of a set. */
+    /** The maximum number of locks in a set. */
     public static final int MAX_LOCKS_IN_SET = 32;
 
-    /** Names in one {@link Request.ForceDelete}, so that the longest fit into a frame. */
+    /**
+     * The maximum number of names in one {@link Request.ForceDelete}, so that even the longest fit
+     * into a frame.
+     */
     public static final int MAX_NAMES_PER_DELETE = 100;
 
     public static final long MIN_SESSION_TTL_MILLIS = 500;
     public static final long MAX_SESSION_TTL_MILLIS = 24L * 60 * 60 * 1000;
 
-    /** Longest value for the limit of a hold: ten years. */
+    /** The maximum time limit of a hold: ten years. */
     public static final long MAX_HOLD_MILLIS = 3_650L * 24 * 60 * 60 * 1000;
 
     /**
-     * From the end of a forced release's grace period until the lock passes on: the holder is to
-     * stop before the next one starts. Part of the log's format.
+     * The delay between the end of the revocation grace period and the next grant, which lets the
+     * holder stop before its successor starts. Part of the log format.
      */
     public static final long FORCED_STOP_MILLIS = 500;
 

@@ -1,21 +1,21 @@
 package io.raftlock.protocol;
 
 /**
- * How much of something a client, or the locks under a prefix, may use.
+ * A limit on a resource, for a client or for the locks under a prefix.
  *
- * @param name of the client, or the prefix; if empty, each client without a quota of its own, or
+ * @param name the client or prefix. An empty name means each client without a quota of its own, or
  *     all locks together
- * @param most from 0 on, or {@link #UNLIMITED}
+ * @param most the limit: at least 0, or {@link #UNLIMITED}
  */
 public record Quota(Scope scope, String name, Resource resource, int most) {
     /** Setting this removes a quota. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
-    /** Whom a quota is for. The codes are part of the protocol and of the format. */
+    /** What a quota applies to. The codes are part of the protocol and of the log format. */
     public enum Scope {
-        /** The sessions of one user, or those without a user that have one client name. */
+        /** The sessions of one user, or the unauthenticated sessions that share a client name. */
         CLIENT(1),
-        /** All locks whose names begin alike. */
+        /** All locks whose names start with a prefix. */
         PREFIX(2);
 
         private final int code;
@@ -43,17 +43,17 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
         }
     }
 
-    /** What a quota counts. The codes are part of the protocol and of the format. */
+    /** What a quota counts. The codes are part of the protocol and of the log format. */
     public enum Resource {
         /** Connections to the leader. For clients only. */
         CONNECTIONS(1),
-        /** For clients only. */
+        /** Open sessions. For clients only. */
         SESSIONS(2),
         /** Locks that are held, awaited or reserved. */
         LOCKS(3),
         /** Acquires that wait in a queue. */
         WAITERS(4),
-        /** Acquires on their way through the log. For clients only. */
+        /** Acquires in flight. For clients only. */
         REQUESTS(5),
         /** Latches that the cluster stores. Since version 3. */
         LATCHES(6, 3),

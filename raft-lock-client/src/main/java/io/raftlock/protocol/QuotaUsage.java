@@ -3,6 +3,6 @@ package io.raftlock.protocol;
 /**
  * A quota, and how much of it is in use.
  *
- * @param used 0 for the quota of each client
+ * @param used the amount in use; 0 for the default quota of clients
  */
 public record QuotaUsage(Quota quota, int used) {}

@@ -6,13 +6,13 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.List;
 
-/** Optional field 3, which adds to a message what concerns cached locks and recalls. */
+/** Encodes and decodes optional field 3, which carries data about cached locks and recalls. */
 final class RecallCodec {
     static final int FIELD = 3;
 
     private RecallCodec() {}
 
-    /** Appends the field if the request has anything for it. */
+    /** Appends the field if the request needs it. */
     static void writeField(ByteBuf out, Request request) {
         if (request instanceof Request.Acquire acquire && acquire.lock().terms().hasCaching()) {
             AcquireTerms terms = acquire.lock().terms();
@@ -27,7 +27,7 @@ final class RecallCodec {
         }
     }
 
-    /** Returns the request with what the field says. */
+    /** Returns the request with the field merged in. */
     static Request readField(ByteBuf in, Request request) {
         if (!(request instanceof Request.Acquire acquire)) {
             return request;
@@ -45,7 +45,7 @@ final class RecallCodec {
                 acquire.lock().withCaching(isCached, inUse));
     }
 
-    /** Appends the field if the response has anything for it. */
+    /** Appends the field if the response needs it. */
     static void writeField(ByteBuf out, Response response) {
         if (response instanceof Response.Granted granted && granted.grant().spareTokens() != 0) {
             Response.Grant grant = granted.grant();
@@ -66,7 +66,7 @@ final class RecallCodec {
         }
     }
 
-    /** Returns the response with what the field says. */
+    /** Returns the response with the field merged in. */
     static Response readField(ByteBuf in, Response response) {
         if (response instanceof Response.Granted granted) {
             Response.Grant grant = granted.grant();

@@ -5,17 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A request of a client to a node. Requests that change a session's locks carry a number that the
- * client uses once: a retry under the same number gets the first answer. With {@code answeredUpTo},
- * the client acknowledges the answers of all requests up to that number, so that the cluster need
- * not keep them.
+ * A request from a client to a node. Requests that change a session's locks carry a unique number,
+ * and a retry with the same number gets the original response. With {@code answeredUpTo}, the
+ * client acknowledges all responses up to that number, so that the cluster can discard them.
  */
 public sealed interface Request {
 
     /**
      * The first frame of a connection: the versions that the client speaks.
      *
-     * @param login as whom it asks, or null. Since version 2
+     * @param login the client's credentials, or null. Since version 2
      */
     record Hello(int minVersion, int maxVersion, @Nullable Login login) implements Request {
         public Hello(int minVersion, int maxVersion) {
@@ -23,16 +22,13 @@ public sealed interface Request {
         }
     }
 
-    /**
-     * Opens a session. Repeated with the same secret, it is answered with the session that was
-     * opened first.
-     */
+    /** Opens a session. A retry with the same secret returns the same session. */
     record OpenSession(SessionSecret secret, long ttlMillis, ClientMetadata metadata)
             implements Request {}
 
     /**
-     * Attaches this connection to the session: from now on it speaks for the session and receives
-     * its pushes.
+     * Attaches this connection to the session: from now on it acts for the session and receives its
+     * pushes.
      */
     record Attach(SessionId session, SessionSecret secret) implements Request {}
 
@@ -42,14 +38,14 @@ public sealed interface Request {
     record CloseSession(SessionId session, SessionSecret secret) implements Request {}
 
     /**
-     * Closes a session whose client has reported its locks as lost, so that the history does too.
-     * Since version 4. Internal, not public API.
+     * Closes a session whose client has reported its locks as lost, so that the history records the
+     * loss. Since version 4. Internal, not public API.
      */
     record GiveUpSession(CloseSession close) implements Request {}
 
     /**
-     * Keeps the session alive, and asks what has become of acquires that were still queued as far
-     * as the client knows. So a grant whose push was lost is late but not lost.
+     * Keeps the session alive, and asks for the state of the acquires that the client believes to
+     * be queued. A lost push thus only delays a grant.
      */
     record KeepAlive(SessionId session, List<Long> pending) implements Request {
         public KeepAlive {
@@ -65,7 +61,10 @@ public sealed interface Request {
     record Acquire(
             SessionId session, long number, long answeredUpTo, boolean queue, LockRequest lock)
             implements Numbered {
-        /** Acquires a mutex. The first release had these components, with their accessors. */
+        /**
+         * Creates an acquire of a mutex from the components that this record had in the first
+         * release. Their accessors are kept too.
+         */
         public Acquire(
                 SessionId session,
                 long number,
@@ -115,7 +114,10 @@ public sealed interface Request {
         }
     }
 
-    /** An {@link Acquire}, of the same kind, with optional fields that the node must know. */
+    /**
+     * An {@link Acquire} with additional fields that the node must understand. It has the same
+     * {@link Kind} as the wrapped acquire.
+     */
     record AcquireWithExtras(Acquire acquire, ExtraTerms extras) implements Numbered {
         @Override
         public SessionId session() {
@@ -157,7 +159,7 @@ public sealed interface Request {
         }
     }
 
-    /** Releases the hold of that lock that was granted with that token. */
+    /** Releases the hold with the given lock name and token. */
     record Release(
             SessionId session,
             long number,
@@ -173,9 +175,9 @@ public sealed interface Request {
     }
 
     /**
-     * Sets another end for a hold. Since version 2.
+     * Sets a new time limit for a hold. Since version 2.
      *
-     * @param holdMillis from when the request takes effect
+     * @param holdMillis the time limit, counted from when the request takes effect
      */
     record ExtendHold(
             SessionId session,
@@ -193,11 +195,11 @@ public sealed interface Request {
     }
 
     /**
-     * Leaves a mutex taken though nobody holds it, until somebody takes it up with the secret or
-     * the time is over. Since version 2.
+     * Turns the hold of a mutex into a reservation, which lasts until it is taken up with the
+     * secret or expires. Since version 2.
      *
-     * @param reservedMillis from when the request takes effect
-     * @param secret not 0
+     * @param reservedMillis the duration, counted from when the request takes effect
+     * @param secret the secret for the take-up; must not be 0
      */
     record DetachHold(
             SessionId session,
@@ -218,8 +220,8 @@ public sealed interface Request {
     /**
      * Acquires a lock that was detached. Since version 2.
      *
-     * @param token of the hold that was detached
-     * @param secret with which it was detached
+     * @param token the token of the hold that was detached
+     * @param secret the secret with which it was detached
      */
     record TakeUp(
             SessionId session,
@@ -236,9 +238,9 @@ public sealed interface Request {
     }
 
     /**
-     * Sets the number of permits of a semaphore, for good and for all clients. Since version 2.
+     * Sets the number of permits of a semaphore, permanently and for all clients. Since version 2.
      *
-     * @param permits from now on
+     * @param permits the new number of permits
      */
     record ResizeSemaphore(
             SessionId session, long number, long answeredUpTo, LockName name, int permits)
@@ -250,11 +252,11 @@ public sealed interface Request {
     }
 
     /**
-     * Counts a latch down, but not below 0. The first request for a latch makes it. Since version
+     * Counts a latch down, but not below 0. The first count-down creates the latch. Since version
      * 2.
      *
-     * @param count of the latch; the same in all requests for it
-     * @param by how much; 0 to ask for what remains
+     * @param count the latch's initial count; the same in all requests for it
+     * @param by the amount to subtract; 0 to read the remaining count
      */
     record CountDown(
             SessionId session, long number, long answeredUpTo, LockName name, int count, int by)
@@ -265,7 +267,7 @@ public sealed interface Request {
         }
     }
 
-    /** Asks for all holders of a lock and for those that wait. Since version 2. */
+    /** Asks for the holders and waiters of a lock. Since version 2. */
     record DescribeLock(LockName name) implements Request {}
 
     /** Asks any node for its status. */
@@ -291,30 +293,30 @@ public sealed interface Request {
      * Asks the leader for a part of a backup. Since version 2.
      *
      * @param secret the nodes' {@code admin-secret}
-     * @param backup as the first part named it, or 0 to make a new one
-     * @param offset of the first byte wanted
+     * @param backup the id returned with the first part, or 0 to start a new backup
+     * @param offset the offset of the first byte wanted
      */
     record ReadBackup(String secret, long backup, long offset) implements Administrative {}
 
     /**
-     * Asks the leader to change a user. Can be repeated. Since version 2.
+     * Asks the leader to change a user. Safe to retry. Since version 2.
      *
      * @param secret the nodes' {@code admin-secret}, or empty
      */
     record ChangeUser(String secret, UserChange change) implements Administrative {}
 
     /**
-     * Asks the leader for the users, in the order of their names. Since version 2.
+     * Asks the leader for the users, in name order. Since version 2.
      *
      * @param secret the nodes' {@code admin-secret}, or empty
-     * @param after the last name that the client has, or empty
+     * @param after the last name that the client has received, or empty
      */
     record ListUsers(String secret, String after) implements Administrative {}
 
     /**
      * Asks for new spare tokens of a cached lock. Since version 2.
      *
-     * @param token with which the lock was granted
+     * @param token the token with which the lock was granted
      */
     record RenewTokens(
             SessionId session,
@@ -330,22 +332,25 @@ public sealed interface Request {
         }
     }
 
-    /** Answers a recall: the cached lock is in use, and is released afterwards. Since version 2. */
+    /**
+     * Answers a recall: the cached lock is in use, and will be released afterwards. Since version
+     * 2.
+     */
     record InUse(SessionId session, LockName name) implements Request {}
 
     /**
-     * Asks for a page of the locks in use, the oldest first. Since version 2.
+     * Asks for a page of the locks in use, oldest first. Since version 2.
      *
-     * @param cursor from the page before, or empty
-     * @param most locks on the page, from 1 on
+     * @param cursor the cursor from the previous page, or empty
+     * @param most the page size, at least 1
      */
     record ListLocks(String secret, String prefix, String cursor, int most) implements Inspection {}
 
     /**
-     * Asks for a page of the sessions, the oldest first. Since version 2.
+     * Asks for a page of the sessions, oldest first. Since version 2.
      *
-     * @param cursor from the page before, or empty
-     * @param most sessions on the page, from 1 on
+     * @param cursor the cursor from the previous page, or empty
+     * @param most the page size, at least 1
      */
     record ListSessions(String secret, String cursor, int most) implements Inspection {}
 
@@ -353,20 +358,21 @@ public sealed interface Request {
     record DescribeWaits(String secret, String prefix) implements Inspection {}
 
     /**
-     * Like {@link DescribeLock}, for callers who may have the secret and no user. Since version 2.
+     * Like {@link DescribeLock}, for callers who may have the admin secret rather than a login.
+     * Since version 2.
      */
     record InspectLock(String secret, LockName name) implements Inspection {}
 
-    /** Asks who the caller is and what it may do. The answer has one user. Since version 2. */
+    /** Asks for the caller's identity and rights. The response lists one user. Since version 2. */
     record DescribeCaller(String secret) implements Inspection {}
 
     /**
-     * Takes a lock from its holders, who are told first. The right to free it is enough. Since
+     * Revokes a lock after notifying its holders. Requires only {@link Right.Action#FREE}. Since
      * version 2.
      *
-     * @param token of the holds to end, or 0 for all. Only with a token can it be repeated safely
-     * @param graceMillis in which they may finish
-     * @param reason for them and the audit log
+     * @param token the token of the holds to end, or 0 for all. A retry is safe only with a token
+     * @param graceMillis the revocation grace period, in which the holders may finish
+     * @param reason the reason, for the holders and the audit log
      */
     record ForceRelease(String secret, LockName name, long token, long graceMillis, String reason)
             implements Administrative {}
@@ -374,18 +380,19 @@ public sealed interface Request {
     /**
      * Ends the session of another client at once. Since version 2.
      *
-     * @param reason for the audit log
+     * @param reason the reason for the audit log
      */
     record EndSession(String secret, SessionId session, String reason) implements Administrative {}
 
     /**
-     * Asks the leader to transfer leadership. Answered when its successor leads. Since version 2.
+     * Asks the leader to transfer leadership. Answered once the successor is the leader. Since
+     * version 2.
      *
-     * @param memberId of its successor, or empty for any
+     * @param memberId the member id of its successor, or empty for any
      */
     record TransferLeadership(String secret, String memberId) implements Administrative {}
 
-    /** Sets or removes a quota. Can be repeated. Since version 2. */
+    /** Sets or removes a quota. Safe to retry. Since version 2. */
     record SetQuota(String secret, Quota quota) implements Administrative {
 
         @Override
@@ -397,17 +404,18 @@ public sealed interface Request {
     /**
      * Asks for the quotas. Since version 2.
      *
-     * @param skip how many the client has
+     * @param skip the number of quotas that the client has already received
      */
     record ListQuotas(String secret, int skip) implements Administrative {}
 
-    /** Asks any node how it is open to strangers. Since version 2. */
+    /** Asks any node whether it is exposed without TLS or authentication. Since version 2. */
     record DescribeExposure() implements Request {}
 
     /**
      * A {@link CountDown} that also sets when the cluster deletes the latch. Since version 3.
      *
-     * @param lifetimeMillis from when the request takes effect; 0 leaves the end as it is
+     * @param lifetimeMillis the lifetime, counted from when the request takes effect; 0 keeps the
+     *     current deadline
      */
     record CountDownWithLifetime(
             SessionId session,
@@ -425,10 +433,10 @@ public sealed interface Request {
     }
 
     /**
-     * A {@link ResizeSemaphore} that also sets when the cluster forgets the number. Since version
-     * 3.
+     * A {@link ResizeSemaphore} that also sets when the cluster undoes the resize. Since version 3.
      *
-     * @param lifetimeMillis from when the request takes effect; 0 leaves the end as it is
+     * @param lifetimeMillis the lifetime, counted from when the request takes effect; 0 keeps the
+     *     current deadline
      */
     record ResizeWithLifetime(
             SessionId session,
@@ -459,21 +467,21 @@ public sealed interface Request {
     }
 
     /**
-     * Asks for a page of the latches, resized semaphores and reservations, in the order of their
-     * names. Since version 3.
+     * Asks for a page of the latches, resized semaphores and reservations, in name order. Since
+     * version 3.
      *
-     * @param cursor from the page before, or empty
-     * @param most entries on the page, from 1 on
+     * @param cursor the cursor from the previous page, or empty
+     * @param most the page size, at least 1
      */
     record ListStored(String secret, String prefix, String cursor, int most)
             implements Inspection {}
 
     /**
-     * Deletes the latches, resized numbers of permits and reservations of these names. The right to
-     * free them is enough. Since version 3.
+     * Deletes the latches, resized permit counts and reservations of these names. Requires only
+     * {@link Right.Action#FREE}. Since version 3.
      *
-     * @param names from 1 to {@link ProtocolLimits#MAX_NAMES_PER_DELETE}
-     * @param reason for the audit log
+     * @param names between 1 and {@link ProtocolLimits#MAX_NAMES_PER_DELETE} names
+     * @param reason the reason for the audit log
      */
     record ForceDelete(String secret, List<LockName> names, String reason)
             implements Administrative {
@@ -503,22 +511,22 @@ public sealed interface Request {
     record DescribeProgress() implements Request {}
 
     /**
-     * Says that no caller waits for an HTTP acquire on this connection any more. The acquire keeps
-     * its place for a repeat. Since version 4. Internal, not public API.
+     * Reports that no caller waits for an HTTP acquire on this connection any more. The acquire
+     * keeps its place for a retry. Since version 4. Internal, not public API.
      */
     record CallerLeft(SessionId session, long acquireNumber) implements Request {}
 
     /**
-     * Raises the log format to the newest, although it is held. Can be repeated. Since version 4.
-     * Internal, not public API.
+     * Raises the log format to the newest, even if a member holds it back. Safe to retry. Since
+     * version 4. Internal, not public API.
      */
     record FinalizeUpgrade(String secret) implements Administrative {}
 
     /**
      * Asks for a page of past holds, newest first. Since version 4. Internal, not public API.
      *
-     * @param cursor from the previous page, or {@link HoldRecord.Id#OPEN} for the first
-     * @param most ended holds on the page, from 1 on
+     * @param cursor the cursor from the previous page, or {@link HoldRecord.Id#OPEN} for the first
+     * @param most the maximum number of ended holds on the page, at least 1
      * @param mayFollowerAnswer set to fill the gaps in the leader's response
      */
     record ReadHistory(
@@ -576,9 +584,11 @@ public sealed interface Request {
     /** Asks any node where Redis clients reach it. Since version 4. Internal, not public API. */
     record DescribeRedisPort() implements Request {}
 
-    /** A question to the leader, which answers with what the caller may inspect. */
+    /**
+     * A read-only request to the leader. The response includes only what the caller may inspect.
+     */
     sealed interface Inspection extends Request {
-        /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty text. */
+        /** Returns the nodes' {@code admin-secret}, which allows everything, or an empty string. */
         String secret();
     }
 
@@ -590,7 +600,10 @@ public sealed interface Request {
         String secret();
     }
 
-    /** A request that takes effect at most once in its session, by its number. */
+    /**
+     * A request that is deduplicated by its number within the session, so that it takes effect at
+     * most once.
+     */
     sealed interface Numbered extends Request {
         SessionId session();
 
@@ -601,7 +614,7 @@ public sealed interface Request {
         Operation operation();
     }
 
-    /** What a {@link Numbered} request does. Several kinds of request can do the same. */
+    /** What a {@link Numbered} request does. Several kinds of request can share an operation. */
     enum Operation {
         ACQUIRE,
         CANCEL_ACQUIRE,
@@ -621,8 +634,8 @@ public sealed interface Request {
     }
 
     /**
-     * The first version of the protocol that has this request with these values. A node of an older
-     * version closes the connection when it receives it.
+     * The first version of the protocol that supports this request with these values. A node of an
+     * older version closes the connection when it receives it.
      */
     default int requiredVersion() {
         return kind().version();
@@ -647,7 +660,7 @@ public sealed interface Request {
         CHANGE_MEMBERSHIP(12, 2, ChangeMembership.class),
         DESCRIBE_MEMBERSHIP(13, 2, DescribeMembership.class),
         READ_BACKUP(14, 2, ReadBackup.class),
-        /** An acquire of what version 1 does not have. */
+        /** An acquire with options that version 1 does not support. */
         ACQUIRE_WITH_OPTIONS(15, 2, Acquire.class),
         EXTEND_HOLD(16, 2, ExtendHold.class),
         DETACH_HOLD(17, 2, DetachHold.class),
@@ -703,7 +716,7 @@ public sealed interface Request {
             this.type = type;
         }
 
-        /** The first version of the protocol that has this kind. */
+        /** The first version of the protocol that supports this kind. */
         public int version() {
             return version;
         }

@@ -4,11 +4,11 @@ package io.raftlock.protocol;
  * A request with the header and the optional fields of its frame.
  *
  * @param group the lock group it is for
- * @param callId chosen by the client and repeated in the answer; not 0
+ * @param callId chosen by the client and echoed in the response; not 0
  * @param knownMembers the version of the {@link ClientAddresses} that the client has, 0 if it has
  *     none, or {@link #NOT_ASKED}. Since version 2
- * @param unsupportedField the first optional field that the reader must know but does not, or 0;
- *     such a request has to be refused
+ * @param unsupportedField the first required field that the reader does not know, or 0; such a
+ *     request has to be refused
  */
 public record RequestFrame(
         int group, long callId, Request request, long knownMembers, int unsupportedField) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A message from a node: the answer to a request, or a push, which has call id 0. An answer has one
  * of three outcomes: done; refused without effect ({@link Refused}, {@link NotLeader}); or unknown
- * ({@link Unknown}), in which case the client asks again under the same number.
+ * ({@link Unknown}), in which case the client retries with the same number.
  *
  * <p>Times named {@code clockMillis} and {@code deadlineMillis} are on the cluster clock, which is
  * independent of any wall clock. A deadline of 0 means that there is none.
@@ -23,12 +23,12 @@ public sealed interface Response {
     record SessionClosed() implements Response {}
 
     /**
-     * The session is alive, counted from when the keep-alive was sent: the leader confirmed its
-     * leadership after receiving it. Also reports which of the acquires asked about no longer wait:
-     * they are granted, or gone (ended, cancelled or never seen). Holds that were ended by force
-     * are among the gone ones unasked.
+     * Confirms that the session's TTL is renewed, counted from when the keep-alive was sent: the
+     * leader confirmed its leadership after receiving it. Also reports which of the queried
+     * acquires are no longer waiting, because they are granted or gone (ended, cancelled or never
+     * seen). Forcibly released holds are reported as gone even if they were not queried.
      *
-     * @param recalled repeats the recalls of holds that still stand. Since version 2
+     * @param recalled the recalls of current holds, repeated. Since version 2
      */
     record KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone, List<Recall> recalled)
             implements Response {
@@ -44,10 +44,10 @@ public sealed interface Response {
     }
 
     /**
-     * A hold: the number of the acquire, the token, and the time at which the hold ends by itself.
+     * A hold: the number of its acquire, its token and its deadline.
      *
-     * @param firstSpare the first token for further takes of a cached lock. Only in {@link Granted}
-     * @param spareTokens how many there are; without any, the client must not keep the lock
+     * @param firstSpare the first token for reacquiring a cached lock. Only in {@link Granted}
+     * @param spareTokens the number of spare tokens; if 0, the client must not cache the lock
      */
     record Grant(long number, long token, long deadlineMillis, long firstSpare, int spareTokens) {
         public Grant(long number, long token, long deadlineMillis) {
@@ -69,7 +69,7 @@ public sealed interface Response {
     record Refused(ErrorCode code, String message) implements Response {}
 
     /**
-     * As an answer: this node does not lead. As a push: there is a new leader, or this node has
+     * As an answer: this node is not the leader. As a push: there is a new leader, or this node has
      * lost its leadership. The address is the client address of the leader, or empty if unknown; a
      * push may name the node itself.
      */
@@ -91,7 +91,8 @@ public sealed interface Response {
      *
      * @param role LEADER, FOLLOWER, CANDIDATE and so on, as in the Raft paper
      * @param appliedIndex last log index included in {@code digest}
-     * @param digest of the whole replicated state, equal on nodes with equal {@code appliedIndex}
+     * @param digest the digest of the whole replicated state, equal on nodes with equal {@code
+     *     appliedIndex}
      */
     record NodeStatus(
             String nodeId,
@@ -108,9 +109,9 @@ public sealed interface Response {
     /**
      * The lock is held.
      *
-     * @param client that opened the session of the holder
-     * @param metadata of the acquire
-     * @param waiters how many wait for the lock
+     * @param client the client that opened the session of the holder
+     * @param metadata the metadata of the acquire
+     * @param waiters the number of waiters
      * @param lastToken as in {@link LockParty}
      */
     record LockHeld(
@@ -139,12 +140,12 @@ public sealed interface Response {
     /**
      * A lock that somebody holds or waits for.
      *
-     * @param limit permits that the lock has
+     * @param limit the lock's total number of permits
      * @param clockMillis the cluster clock
-     * @param holders the oldest first; those that fit into a frame
-     * @param holderCount how many there are
-     * @param waiters in the order of the queue; those that fit into a frame
-     * @param waiterCount how many there are
+     * @param holders as many holders as fit into a frame, oldest first
+     * @param holderCount the total number of holders
+     * @param waiters as many waiters as fit into a frame, in queue order
+     * @param waiterCount the total number of waiters
      */
     record LockDetails(
             LockMode.Kind lockKind,
@@ -165,9 +166,9 @@ public sealed interface Response {
     record LockFree() implements Response {}
 
     /**
-     * The members in the node's log, by the addresses at which they reach each other.
+     * The Raft addresses of the members in the node's log.
      *
-     * @param ownAddress of the node that answers, which need not be a member
+     * @param ownAddress the address of the responding node, which need not be a member
      */
     record Members(String ownAddress, List<String> addresses) implements Response {
         public Members {
@@ -176,14 +177,14 @@ public sealed interface Response {
     }
 
     /**
-     * The change of the membership has begun, or is under way already.
+     * The membership change has begun, or was already in progress.
      *
-     * @param version of the membership with the change under way. An older one, as a node may still
-     *     have it, does not show whether the change is complete.
+     * @param version the membership version that includes the change. A node may still report an
+     *     older version, which does not show whether the change is complete
      */
     record ChangeAccepted(long version) implements Response {}
 
-    /** What remains of the count of a latch; 0 if it is open. */
+    /** The remaining count of a latch; 0 if it is open. */
     record Counted(int remaining) implements Response {}
 
     /** The request took effect. */
@@ -192,8 +193,8 @@ public sealed interface Response {
     /**
      * The members that the node knows.
      *
-     * @param version rises with each change; 0 if the cluster does not keep its members yet, as
-     *     some of them run an older version
+     * @param version increases with each change; 0 if the cluster does not record its membership
+     *     yet, because some members run an older version
      */
     record Membership(long version, List<Member> members) implements Response {
         public Membership {
@@ -201,18 +202,18 @@ public sealed interface Response {
         }
     }
 
-    /** A member, and how far it takes part. */
+    /** A member and its status. */
     record Member(MemberAddresses addresses, MemberState state) {}
 
     /**
      * A part of a backup.
      *
-     * @param backup names it in further requests
-     * @param length of the whole backup, in bytes
+     * @param backup the backup's id, for further requests
+     * @param length the length of the whole backup, in bytes
      */
     record BackupPart(long backup, long length, Bytes bytes) implements Response {}
 
-    /** Some of the users, in the order of their names; none after the last. */
+    /** A page of users in name order; empty after the last page. */
     record Users(List<User> users) implements Response {
         public Users {
             users = List.copyOf(users);
@@ -220,9 +221,9 @@ public sealed interface Response {
     }
 
     /**
-     * A user and what it may do.
+     * A user and its rights.
      *
-     * @param hasSecret false for one who shows a certificate
+     * @param hasSecret false for a user who authenticates with a certificate
      */
     record User(String name, boolean hasSecret, List<Right> rights) {
         public User {
@@ -231,18 +232,18 @@ public sealed interface Response {
     }
 
     /**
-     * Push: the lock of that acquire is wanted back.
+     * Push: the hold of the acquire with this number is recalled.
      *
-     * @param graceMillis after which the hold is over, if an operator frees the lock; 0 if somebody
-     *     asks for a cached lock
-     * @param reason that the operator gave; empty in the answer to a keep-alive
+     * @param graceMillis the revocation grace period, after which the hold is lost; 0 for an
+     *     ordinary recall of a cached lock
+     * @param reason the reason that the operator gave; empty in the answer to a keep-alive
      */
     record Recall(long number, long token, long graceMillis, String reason) implements Response {}
 
     /**
      * A page of locks, each with its oldest holder and none of its waiters.
      *
-     * @param cursor for the next page, or empty after the last. Any page can be without locks
+     * @param cursor the cursor for the next page, or empty after the last. Any page may be empty
      */
     record Locks(long clockMillis, List<LockSummary> locks, String cursor) implements Response {
         public Locks {
@@ -253,7 +254,7 @@ public sealed interface Response {
     /**
      * A page of sessions.
      *
-     * @param cursor for the next page, or empty after the last. Any page can be without sessions
+     * @param cursor the cursor for the next page, or empty after the last. Any page may be empty
      */
     record Sessions(List<SessionSummary> sessions, String cursor) implements Response {
         public Sessions {
@@ -274,14 +275,17 @@ public sealed interface Response {
         }
     }
 
-    /** Some of the quotas, in order; none after the last. */
+    /** A page of quotas, in order; empty after the last page. */
     record Quotas(List<QuotaUsage> quotas) implements Response {
         public Quotas {
             quotas = List.copyOf(quotas);
         }
     }
 
-    /** How the node is open to strangers, for people; empty if it is not, or if that is meant. */
+    /**
+     * A human-readable description of how the node is exposed without TLS or authentication; empty
+     * if it is not, or if that is intended.
+     */
     record Exposure(String text) implements Response {}
 
     /**
@@ -292,7 +296,7 @@ public sealed interface Response {
     /**
      * A page of latches, resized semaphores and reservations. Since version 3.
      *
-     * @param cursor for the next page, or empty after the last. Any page can be without entries
+     * @param cursor the cursor for the next page, or empty after the last. Any page may be empty
      */
     record Stored(long clockMillis, List<StoredSummary> entries, String cursor)
             implements Response {
@@ -307,7 +311,7 @@ public sealed interface Response {
     /**
      * The cluster as one node sees it. Since version 3.
      *
-     * @param clusterId random id of the cluster; empty if the node is not a member of one
+     * @param clusterId the random id of the cluster; empty if the node is not a member of one
      */
     record ClusterView(String clusterId, List<MemberView> members) implements Response {
         public ClusterView {
@@ -328,13 +332,14 @@ public sealed interface Response {
     record Transacted(KeyResult result) implements Response {}
 
     /**
-     * What a node runs, and since when. Since version 4. Internal, not public API.
+     * A node's version and start time. Since version 4. Internal, not public API.
      *
-     * @param version of raft-lock, such as 0.3.0
-     * @param startedEpochMillis by the node's wall clock; changes only with a restart
-     * @param format of the log, as far as the node has applied it
-     * @param newestFormat that the node can read
-     * @param isFormatHeld whether it knows that a member keeps the format from rising to that
+     * @param version the version of raft-lock, such as 0.3.0
+     * @param startedEpochMillis the start time on the node's wall clock; changes only with a
+     *     restart
+     * @param format the format of the log, as far as the node has applied it
+     * @param newestFormat the newest format that the node can read
+     * @param isFormatHeld whether the node knows of a member that holds the format below the newest
      */
     record NodeInfo(
             String version,
@@ -348,10 +353,11 @@ public sealed interface Response {
      * Whether the cluster can grant locks, as one node sees it. Since version 4. Internal, not
      * public API.
      *
-     * @param obstacle why it cannot, apart from a grace period; or empty
-     * @param graceLeftMillis what is left of the grace period after a restore, or 0
-     * @param behind ids of the voters that are reachable, but stalled or far behind
-     * @param appliedIndex of this node, now. That in its status is as old as its digest
+     * @param obstacle why it cannot, other than the restore grace period; or empty
+     * @param graceLeftMillis the remainder of the restore grace period, or 0
+     * @param behind the ids of the voters that are reachable, but stalled or far behind
+     * @param appliedIndex the node's current applied index. The one in {@link NodeStatus} is only
+     *     as recent as the digest
      */
     record Progress(String obstacle, long graceLeftMillis, List<String> behind, long appliedIndex)
             implements Response {
@@ -363,10 +369,10 @@ public sealed interface Response {
     /**
      * A page of a node's history. Since version 4. Internal, not public API.
      *
-     * @param nowMillis on the node, since the epoch
-     * @param position of the last entry that the node has applied
-     * @param gaps what the history lacks of the whole query, not only of this page
-     * @param cursor for the next page, or {@link HoldRecord.Id#START} after the last
+     * @param nowMillis the node's current epoch time
+     * @param position the position of the last entry that the node has applied
+     * @param gaps the gaps that affect the whole query, not only this page
+     * @param cursor the cursor for the next page, or {@link HoldRecord.Id#START} after the last
      * @param otherNodes the client addresses of the other members that the node reaches
      */
     record History(
@@ -389,14 +395,17 @@ public sealed interface Response {
         }
     }
 
-    /** The busiest locks of the last minutes. Since version 4. Internal, not public API. */
+    /** The busiest locks of the last few minutes. Since version 4. Internal, not public API. */
     record Busiest(String nodeId, long windowMillis, List<LockActivity> locks) implements Response {
         public Busiest {
             locks = List.copyOf(locks);
         }
     }
 
-    /** In the order of the request's names. Since version 4. Internal, not public API. */
+    /**
+     * The versions of keys, in the order of the request's names. Since version 4. Internal, not
+     * public API.
+     */
     record Versions(List<KeyVersion> versions) implements Response {
         public Versions {
             versions = List.copyOf(versions);

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A response with the header and the optional fields of its frame.
  *
- * @param callId of the request that it answers, or {@link #PUSH}
- * @param members if the request asked for them and they are not those that the client has; null
- *     otherwise. Since version 2
+ * @param callId the call id of the request, or {@link #PUSH}
+ * @param members the members, if the request asked for them and the client's list differs;
+ *     otherwise null. Since version 2
  */
 public record ResponseFrame(long callId, Response response, @Nullable ClientAddresses members) {
     /** The call id of responses without a request. */

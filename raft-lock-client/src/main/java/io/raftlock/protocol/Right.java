@@ -6,18 +6,21 @@ package io.raftlock.protocol;
  * @param prefix at most as long as the name of a lock; empty for all locks
  */
 public record Right(Action action, String prefix) {
-    /** To change users and members, and to read backups. */
+    /** The right to change users and members, and to read backups. */
     public static final Right ADMINISTER_ALL = new Right(Action.ADMINISTER, "");
 
-    /** The codes are part of the protocol and of the format. */
+    /** What a right allows. The codes are part of the protocol and of the log format. */
     public enum Action {
-        /** To see who holds a lock and who waits for it. Each of the others includes it. */
+        /** Allows viewing a lock's holders and waiters. Implied by every other action. */
         INSPECT(1),
-        /** To acquire locks, and to extend, detach and resize them. */
+        /** Allows acquiring, extending, detaching and resizing locks. */
         ACQUIRE(2),
-        /** To end what others hold. */
+        /** Allows ending the holds of other clients. */
         FREE(3),
-        /** To do all of that; for all locks, also to administer the cluster. */
+        /**
+         * Implies all other actions. If granted for all locks, also allows administering the
+         * cluster.
+         */
         ADMINISTER(4);
 
         private final int code;
@@ -53,7 +56,7 @@ public record Right(Action action, String prefix) {
     /**
      * Whether it allows the action.
      *
-     * @param lock name of a lock, or empty for the cluster itself
+     * @param lock the name of a lock, or empty for the cluster itself
      */
     public boolean allows(Action wanted, String lock) {
         return action.includes(wanted) && lock.startsWith(prefix);

@@ -1,6 +1,9 @@
 package io.raftlock.protocol;
 
-/** The id of a session: the log index of the command that opened it, so it is never used twice. */
+/**
+ * The id of a session: derived from the log position of the command that opened it, so it is never
+ * reused.
+ */
 public record SessionId(long value) implements Comparable<SessionId> {
     @Override
     public int compareTo(SessionId other) {

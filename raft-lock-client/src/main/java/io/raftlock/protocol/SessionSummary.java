@@ -1,12 +1,12 @@
 package io.raftlock.protocol;
 
 /**
- * A session in a list.
+ * A session in a listing.
  *
- * @param user who opened it; "anyone" without credentials
- * @param silentMillis since the leader last heard it, or {@link #NOT_HEARD}
- * @param holds how many of its acquires hold their locks
- * @param waits how many wait
+ * @param user the user who opened it; "anyone" without credentials
+ * @param silentMillis the time since the leader last heard from it, or {@link #NOT_HEARD}
+ * @param holds the number of its granted acquires
+ * @param waits the number of its queued acquires
  */
 public record SessionSummary(
         SessionId id,

@@ -1,11 +1,11 @@
 package io.raftlock.protocol;
 
 /**
- * Something that the cluster stores although no session owns it, as lists show it.
+ * A latch, resized semaphore or reservation in a listing. No session owns these.
  *
- * @param client whose quota it counts against; empty if unknown
- * @param count of a latch, or the permits of a semaphore
- * @param remaining of the count of a latch
+ * @param client the client whose quota it counts against; empty if unknown
+ * @param count the initial count of a latch, or the permits of a semaphore
+ * @param remaining the current count of a latch
  * @param deadlineMillis when the cluster deletes it, on the cluster clock; 0 for never
  */
 public record StoredSummary(
@@ -16,7 +16,9 @@ public record StoredSummary(
         LATCH(1),
         /** The number of permits that a resize has set. */
         SEMAPHORE(2),
-        /** A mutex that stays taken without a holder: detached, or within its shortest hold. */
+        /**
+         * A mutex that stays unavailable without a holder: detached, or within its minimum hold.
+         */
         RESERVATION(3);
 
         private final int code;

@@ -11,7 +11,7 @@ import io.raftlock.protocol.KeyTransaction.Step;
 import io.raftlock.protocol.KeyTransaction.Test;
 
 /**
- * Key transactions and their results on the wire: the components of their records, without
+ * Encodes and decodes key transactions and their results, component by component but without
  * reflection.
  */
 final class TransactCodec {

@@ -1,19 +1,20 @@
 package io.raftlock.protocol;
 
-/** What an administrator wants to change about a user. */
+/** A change to a user, requested by an administrator. */
 public sealed interface UserChange {
 
     /**
      * Adds a user, without rights unless it is the first.
      *
-     * @param secretHash as of {@link Login#hash}, or empty for a user who shows a certificate
+     * @param secretHash the result of {@link Login#hash}, or empty for a user who authenticates
+     *     with a certificate
      */
     record Add(String name, String secretHash) implements UserChange {}
 
     /**
      * Replaces the secret, which ends the sessions of the user.
      *
-     * @param secretHash as of {@link Add}
+     * @param secretHash as in {@link Add}
      */
     record Renew(String name, String secretHash) implements UserChange {}
 

@@ -13,8 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * The bodies of messages. A message is the components of its record unless it is defined here.
- * Numbers are big-endian; text and lists follow their length in two bytes.
+ * Encodes and decodes message bodies. A message is written as the components of its record unless
+ * this class defines another encoding. Numbers are big-endian; strings and lists have a two-byte
+ * length prefix.
  */
 final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     static final WireCodec WIRE = new WireCodec();
@@ -81,7 +82,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
                 HoldRecord.Coded::code);
     }
 
-    // The messages of every use of a lock take a direct way, without table and reflection.
+    // Messages on the hot path skip the table lookup and reflection.
 
     static void writeRequest(ByteBuf out, Request request) {
         if (request instanceof Request.Acquire acquire) {
