@@ -13,9 +13,10 @@ import io.raftlock.server.lock.KeyLimits;
 import java.io.IOException;
 
 /**
- * Commands as bytes. A command is the components of its {@link Command.Kind#body()}, so a new kind
- * needs nothing here. The exceptions are acquires, kinds that are older than a component, and the
- * release and the key transaction, which are too frequent for reflection.
+ * Encodes and decodes commands. A command is written as the components of its {@link
+ * Command.Kind#body()}, so a new kind needs no code here. The exceptions are acquires, kinds that
+ * predate a component of their record, and releases and key transactions, which are too frequent
+ * for reflection.
  */
 final class CommandCodec {
     private CommandCodec() {}
@@ -159,7 +160,7 @@ final class CommandCodec {
         long secret = in.readLong();
         Request.Acquire acquire = readAcquire(in, OptionsCodec.read(in));
         if (Command.of(acquire).kind() == Command.Kind.ACQUIRE_ABOVE_DECLARED) {
-            // Nodes that have only the older formats cannot read such a mode, and all must agree.
+            // Older nodes cannot read this mode, and all nodes must decode an entry alike.
             throw new UnreadableException("a take-up of more permits than are declared");
         }
         return new Request.TakeUp(

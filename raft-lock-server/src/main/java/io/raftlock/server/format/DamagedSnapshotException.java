@@ -1,6 +1,6 @@
 package io.raftlock.server.format;
 
-/** The bytes are not a complete and unchanged snapshot. */
+/** Thrown when a snapshot is truncated, corrupt or unreadable. */
 public final class DamagedSnapshotException extends Exception {
     DamagedSnapshotException(String what) {
         super(what);

@@ -17,8 +17,9 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * Records in log entries and snapshots. A record is its components unless it is defined here. An
- * {@code int} is never negative, and a list follows its size in one byte.
+ * Encodes and decodes the records in log entries and snapshots. A record is written as its
+ * components unless this class defines another encoding. An {@code int} is never negative, and a
+ * list has a one-byte size prefix.
  */
 final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException> {
     static final DiskCodec DISK = new DiskCodec();

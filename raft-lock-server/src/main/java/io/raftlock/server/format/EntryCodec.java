@@ -13,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Log entries as bytes: format, stamp, count, then each command with its code and length.
+ * Encodes and decodes log entries: format, stamp, count, then each command with its code and
+ * length.
  *
- * <p>Decoding is total, and the same on every node. A command that cannot be read becomes {@link
- * Command.Malformed}, and its neighbours are kept; bytes that are not an entry become an entry with
- * one such command. Only an entry of a later format is refused.
+ * <p>Decoding accepts any input and gives the same result on every node. An unreadable command
+ * becomes {@link Command.Malformed} without affecting its neighbours; an unreadable entry becomes
+ * an entry with one such command. Only an entry in a newer format causes an exception.
  */
 public final class EntryCodec {
     private static final int HEADER_BYTES = Byte.BYTES + Long.BYTES + Short.BYTES;
@@ -28,9 +29,9 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * Returns the entry as bytes, from which {@link #decode} makes an equal entry.
+     * Encodes an entry so that {@link #decode} returns an equal one.
      *
-     * @throws IllegalArgumentException if a text in it is too long or not well-formed
+     * @throws IllegalArgumentException if a string in it is too long or malformed
      */
     public static byte[] encode(Entry entry) {
         return join(
@@ -39,7 +40,7 @@ public final class EntryCodec {
                 entry.commands().stream().map(EntryCodec::encode).toList());
     }
 
-    /** Returns the oldest format that has all kinds of commands in the entry. */
+    /** Returns the oldest format that supports every command in the entry. */
     public static int format(Entry entry) {
         int format = Snapshot.FIRST_FORMAT;
         for (Command command : entry.commands()) {
@@ -49,15 +50,15 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns one command as bytes, for {@link #join}.
+     * Encodes one command for {@link #join}.
      *
-     * @throws IllegalArgumentException if a text in it is too long or not well-formed
+     * @throws IllegalArgumentException if a string in it is too long or malformed
      */
     public static byte[] encode(Command command) {
         FieldWriter out = FieldWriter.inMemory(USUAL_COMMAND_BYTES);
         try {
             out.writeByte(command.kind().code());
-            out.writeShort(0); // The length, once it is known.
+            out.writeShort(0); // Placeholder for the length.
             CommandCodec.write(out, command);
         } catch (IOException impossible) {
             throw new UncheckedIOException("in memory", impossible);

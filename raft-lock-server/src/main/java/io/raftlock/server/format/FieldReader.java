@@ -17,9 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/**
- * Reads what {@link FieldWriter} wrote. Invalid bytes cause no other exception than IOException.
- */
+/** Reads what {@link FieldWriter} wrote. Invalid input causes only {@link IOException}s. */
 final class FieldReader {
     private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -30,7 +28,7 @@ final class FieldReader {
     /**
      * The bytes from here to the buffer's position have been read, but are not in the checksum yet.
      */
-    private int unsummed;
+    private int checksumOffset;
 
     private @Nullable Map<String, String> sharedTexts;
 
@@ -95,7 +93,7 @@ final class FieldReader {
         }
     }
 
-    /** Reads text that many records repeat, and returns the same object each time. */
+    /** Reads a string that many records repeat. Equal strings share one instance. */
     String readSharedText() throws IOException {
         if (sharedTexts == null) {
             sharedTexts = new HashMap<>();
@@ -154,7 +152,7 @@ final class FieldReader {
         }
         updateChecksum();
         buffer.compact();
-        unsummed = 0;
+        checksumOffset = 0;
         int read = in.readNBytes(buffer.array(), buffer.position(), buffer.remaining());
         buffer.position(buffer.position() + read).flip();
         if (buffer.remaining() < bytes) {
@@ -163,7 +161,7 @@ final class FieldReader {
     }
 
     private void updateChecksum() {
-        crc.update(buffer.array(), unsummed, buffer.position() - unsummed);
-        unsummed = buffer.position();
+        crc.update(buffer.array(), checksumOffset, buffer.position() - checksumOffset);
+        checksumOffset = buffer.position();
     }
 }

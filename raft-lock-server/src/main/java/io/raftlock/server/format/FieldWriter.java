@@ -14,11 +14,11 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** Writes fields: numbers are big-endian, and text follows its length in two bytes. */
+/** Writes fields. Numbers are big-endian, and strings have a two-byte length prefix. */
 final class FieldWriter {
     /**
-     * The longest text, in bytes of UTF-8. Part of the format: if it changed with the limits of the
-     * client protocol, nodes of different versions would read one log differently.
+     * The maximum length of a string, in UTF-8 bytes. Part of the format: if it changed with the
+     * limits of the client protocol, nodes of different versions would read one log differently.
      */
     static final int MAX_TEXT_BYTES = 4_096;
 
@@ -38,13 +38,13 @@ final class FieldWriter {
         return new FieldWriter(null, expectedBytes);
     }
 
-    /** Returns the bytes that no stream has got. */
+    /** Returns the bytes that have not been written to a stream. */
     byte[] toBytes() {
         return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     void writeByte(int value) throws IOException {
-        room(Byte.BYTES).put((byte) value);
+        ensureRemaining(Byte.BYTES).put((byte) value);
     }
 
     void writeBoolean(boolean value) throws IOException {
@@ -52,21 +52,21 @@ final class FieldWriter {
     }
 
     void writeShort(int value) throws IOException {
-        room(Short.BYTES).putShort((short) value);
+        ensureRemaining(Short.BYTES).putShort((short) value);
     }
 
     void writeInt(int value) throws IOException {
-        room(Integer.BYTES).putInt(value);
+        ensureRemaining(Integer.BYTES).putInt(value);
     }
 
     void writeLong(long value) throws IOException {
-        room(Long.BYTES).putLong(value);
+        ensureRemaining(Long.BYTES).putLong(value);
     }
 
     /**
      * Writes text that will be read back unchanged.
      *
-     * @throws IllegalArgumentException if the text is too long, or holds half a surrogate pair
+     * @throws IllegalArgumentException if the text is too long, or contains an unpaired surrogate
      */
     void writeText(String text) throws IOException {
         writeBytes(encode(text));
@@ -85,7 +85,7 @@ final class FieldWriter {
         writeShort(bytes.length);
         int written = 0;
         while (written < bytes.length) {
-            int length = Math.min(bytes.length - written, room(1).remaining());
+            int length = Math.min(bytes.length - written, ensureRemaining(1).remaining());
             buffer.put(bytes, written, length);
             written += length;
         }
@@ -116,7 +116,7 @@ final class FieldWriter {
         buffer.clear();
     }
 
-    private ByteBuffer room(int bytes) throws IOException {
+    private ByteBuffer ensureRemaining(int bytes) throws IOException {
         if (buffer.remaining() >= bytes) {
             return buffer;
         }

@@ -1,8 +1,8 @@
 package io.raftlock.server.format;
 
 /**
- * The bytes were written by a newer version of this program. They must not be skipped, so the node
- * has to stop.
+ * Thrown when data was written in a format that is too new for this version. The data must not be
+ * skipped, so the node has to stop.
  */
 public final class FutureFormatException extends RuntimeException {
     FutureFormatException(String what, int found, int known) {

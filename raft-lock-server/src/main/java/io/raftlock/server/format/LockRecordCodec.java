@@ -21,14 +21,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The locks of one snapshot as bytes. An instance writes or reads them once, in order.
+ * Encodes and decodes the locks of one snapshot. An instance makes a single pass over them, in
+ * order.
  *
- * <p>The claim of a set is in the record of each of its locks. Since format 6 only the first of
- * them spells it out. In every format it is read into one object, or its names would take memory
- * once for each lock.
+ * <p>A lock set's claim appears in the record of each of its locks. Since format 6, only the first
+ * record contains it in full. In every format it is decoded into a single object, so that its names
+ * are not duplicated in memory for each lock.
  */
 final class LockRecordCodec {
-    /** In place of the options of a claim: a set that an earlier record has. */
+    /** Written instead of a claim's options to refer to a set in an earlier record. */
     private static final int KNOWN_SET = 0xFF;
 
     private static final int NO_HANDOVER = 0;
@@ -44,7 +45,7 @@ final class LockRecordCodec {
         }
     }
 
-    /** A set, and how many records that have it are still to come. */
+    /** A set, and the number of records still to come that contain it. */
     private record OpenSet(Claim claim, int recordsLeft) {}
 
     private final int format;
@@ -58,7 +59,7 @@ final class LockRecordCodec {
         return format >= feature;
     }
 
-    /** Counts a record with this set, and returns the set as its first record had it, or null. */
+    /** Counts an occurrence of a set, and returns the claim from its first record, or null. */
     private @Nullable Claim takeKnown(Key key) {
         OpenSet known = sets.remove(key);
         if (known != null && known.recordsLeft() > 1) {
@@ -67,7 +68,10 @@ final class LockRecordCodec {
         return known == null ? null : known.claim();
     }
 
-    /** Counts a record with this claim, and returns the set as its first record had it, or null. */
+    /**
+     * Counts an occurrence of a claim, and returns the earlier instance if it is a known set, or
+     * null.
+     */
     private @Nullable Claim takeKnown(Claim claim) {
         if (!claim.lock().isSet()) {
             return null;
@@ -184,7 +188,7 @@ final class LockRecordCodec {
             throw new UnreadableException("a lock that nobody holds or waits for");
         }
         LockRequest first = (holds.isEmpty() ? waiters.get(0) : holds.get(0).claim()).lock();
-        // The same object as in the claim, which saves a copy of each name of a set.
+        // Reuse the claim's instance, to avoid a second copy of each name in a set.
         LockName shared =
                 first.names().stream()
                         .filter(name::equals)

@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an acquire asks for beyond the first format, as bytes: a byte that says which options there
- * are, and then these. Most have none or no time limit, and there may be millions.
+ * Encodes and decodes the acquire options added after format 1: a byte of flags, then the values of
+ * the options that are present. There may be millions of acquires, and most set no option other
+ * than the untimed flag.
  */
 final class OptionsCodec {
     private static final int MODE = 1;
@@ -81,7 +82,7 @@ final class OptionsCodec {
         return readWithCaching(in, in.readByte());
     }
 
-    /** Reads the options after their first byte. */
+    /** Reads the options whose flags have already been read. */
     static Options readWithCaching(FieldReader in, int options) throws IOException {
         return read(in, options, BEFORE_CACHING | CACHED | IN_USE | EXTRAS);
     }
@@ -111,7 +112,7 @@ final class OptionsCodec {
             extras = extras.with(term, in.readLong());
         }
         if (extras.isEmpty()) {
-            // Nodes that know no extras cannot read this, and all must agree.
+            // Nodes that predate extras cannot read this, and all nodes must decode alike.
             throw new UnreadableException("an acquire announces extras and has none");
         }
         return extras;

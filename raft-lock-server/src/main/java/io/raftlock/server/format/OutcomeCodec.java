@@ -5,7 +5,7 @@ import io.raftlock.server.lock.Outcome;
 
 import java.io.IOException;
 
-/** Outcomes as bytes, for snapshots: they have the answers that retried requests get. */
+/** Encodes and decodes the outcomes that snapshots keep for retried requests. */
 final class OutcomeCodec {
     private static final int SESSION_OPENED = 1;
     private static final int SESSION_CLOSED = 2;

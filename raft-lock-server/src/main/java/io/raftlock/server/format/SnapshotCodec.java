@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Snapshots as bytes: a header, the sessions, the locks, and a CRC32C of all of it. Reads and
- * writes through a small buffer, so a snapshot of a million locks needs no memory beyond its
+ * Encodes and decodes snapshots: a header, the sessions, the locks, and a CRC32C of all of it. Data
+ * is streamed through a small buffer, so a snapshot of a million locks needs no memory beyond its
  * records.
  */
 public final class SnapshotCodec {
@@ -98,7 +98,7 @@ public final class SnapshotCodec {
         Snapshot unused = read(stream, newest, false);
     }
 
-    private static Snapshot read(InputStream stream, int newest, boolean isKept)
+    private static Snapshot read(InputStream stream, int newest, boolean keepRecords)
             throws DamagedSnapshotException {
         try {
             FieldReader in = new FieldReader(stream);
@@ -109,7 +109,7 @@ public final class SnapshotCodec {
             if (format > newest) {
                 throw new FutureFormatException("the snapshot", format, newest);
             }
-            Snapshot snapshot = readBody(in, format, isKept);
+            Snapshot snapshot = readBody(in, format, keepRecords);
             in.checkChecksum();
             in.checkEnd();
             return snapshot;
@@ -118,7 +118,7 @@ public final class SnapshotCodec {
         }
     }
 
-    private static Snapshot readBody(FieldReader in, int format, boolean isKept)
+    private static Snapshot readBody(FieldReader in, int format, boolean keepRecords)
             throws IOException {
         long appliedIndex = in.readLong();
         long clockMillis = in.readLong();
@@ -145,8 +145,8 @@ public final class SnapshotCodec {
                 hasKinds(format)
                         ? readList(in.readCount(), () -> StoredCodec.readLatch(in, format))
                         : List.of(),
-                readList(sessionCount, () -> readSession(in, format), isKept),
-                readList(lockCount, () -> locks.read(in), isKept),
+                readList(sessionCount, () -> readSession(in, format), keepRecords),
+                readList(lockCount, () -> locks.read(in), keepRecords),
                 StoredCodec.readDeferred(in, format),
                 hasKeys(format)
                         ? DISK.readFirst(in, KeyLimits.class, keyLimitFields(format))
@@ -271,12 +271,12 @@ public final class SnapshotCodec {
         return readList(count, read, true);
     }
 
-    private static <T> List<T> readList(int count, Read<T> read, boolean isKept)
+    private static <T> List<T> readList(int count, Read<T> read, boolean keepRecords)
             throws IOException {
-        List<T> values = new ArrayList<>(isKept ? Math.min(count, MAX_CAPACITY) : 0);
+        List<T> values = new ArrayList<>(keepRecords ? Math.min(count, MAX_CAPACITY) : 0);
         for (int at = 0; at < count; at++) {
             T value = read.next();
-            if (isKept) {
+            if (keepRecords) {
                 values.add(value);
             }
         }

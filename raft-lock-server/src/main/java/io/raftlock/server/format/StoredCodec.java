@@ -10,7 +10,7 @@ import io.raftlock.server.lock.Snapshot;
 
 import java.io.IOException;
 
-/** Latches, resized semaphores and deferred work in snapshots. */
+/** Encodes and decodes the latches, resized semaphores and deferred work in snapshots. */
 final class StoredCodec {
     private StoredCodec() {}
 
@@ -21,7 +21,7 @@ final class StoredCodec {
     static void write(FieldWriter out, int format, SemaphoreLimit limit) throws IOException {
         out.writeName(limit.name());
         out.writeInt(limit.permits());
-        writeClientAndEnd(out, format, limit.client(), limit.deadlineMillis());
+        writeClientAndDeadline(out, format, limit.client(), limit.deadlineMillis());
     }
 
     static SemaphoreLimit readLimit(FieldReader in, int format) throws IOException {
@@ -35,7 +35,7 @@ final class StoredCodec {
         out.writeName(latch.name());
         out.writeInt(latch.count());
         out.writeInt(latch.remaining());
-        writeClientAndEnd(out, format, latch.client(), latch.deadlineMillis());
+        writeClientAndDeadline(out, format, latch.client(), latch.deadlineMillis());
     }
 
     static LatchRecord readLatch(FieldReader in, int format) throws IOException {
@@ -49,7 +49,7 @@ final class StoredCodec {
                 : new LatchRecord(in.readName(), in.readCount(), in.readCount());
     }
 
-    private static void writeClientAndEnd(
+    private static void writeClientAndDeadline(
             FieldWriter out, int format, String client, long deadlineMillis) throws IOException {
         if (hasLifetimes(format)) {
             out.writeText(client);

@@ -14,7 +14,9 @@ import io.raftlock.protocol.Request;
 
 import java.io.IOException;
 
-/** Key transactions in the log: the components of their records, without reflection. */
+/**
+ * Encodes and decodes key transactions in the log, component by component but without reflection.
+ */
 final class TransactCodec {
     private TransactCodec() {}
 

@@ -2,7 +2,7 @@ package io.raftlock.server.format;
 
 import java.io.IOException;
 
-/** The bytes do not have the expected form. */
+/** Thrown when bytes cannot be decoded. */
 final class UnreadableException extends IOException {
     UnreadableException(String what) {
         super(what);

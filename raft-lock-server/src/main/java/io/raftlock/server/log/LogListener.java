@@ -5,15 +5,17 @@ import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Snapshot;
 
 /**
- * Receives events of the log, in order, on the apply thread, which it must not block. Ignores those
- * that it does not override.
+ * Receives log events in order on the apply thread, which it must not block. Events are ignored by
+ * default.
  */
 public interface LogListener {
 
-    /** The next entry is the first of that term that this node applies. */
+    /** Called before the first entry of a term that this node applies. */
     default void termBegan(long term) {}
 
-    /** An entry was applied. The verdicts on its commands have been given before. */
+    /**
+     * Called after an entry has been applied and the verdicts on its commands have been delivered.
+     */
     default void applied(long index, Applied applied) {}
 
     /** As {@link #applied(long, Applied)}, for a listener that needs the commands as well. */
@@ -21,23 +23,25 @@ public interface LogListener {
         applied(index, applied);
     }
 
-    /** All entries that were ready have been applied: what was written for them can be flushed. */
+    /**
+     * Called after all available entries have been applied, so that their output can be flushed.
+     */
     default void batchEnded() {}
 
     /**
-     * This node leads. All entries of earlier terms have been applied, and none of this term. Can
-     * be called twice for one term.
+     * Called when this node becomes the leader, after all entries of earlier terms have been
+     * applied and before any of this term. May be called twice for one term.
      *
-     * @param state at this position of the log
+     * @param state the state at this position of the log
      */
     default void leaderStarted(long term, Snapshot state) {}
 
-    /** This node accepts proposals from now on, until it no longer leads. */
+    /** Called when this node starts to accept proposals, which it does until it steps down. */
     default void leaderReady() {}
 
-    /** This node has learned that another member leads. */
+    /** Called when this node learns that another member is the leader. */
     default void leaderHeard(String memberId) {}
 
-    /** This node no longer leads. Can be called without a start before. */
+    /** Called when this node steps down, possibly without a preceding {@link #leaderStarted}. */
     default void leaderStopped() {}
 }

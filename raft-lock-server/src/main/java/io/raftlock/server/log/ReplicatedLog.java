@@ -5,10 +5,10 @@ import io.raftlock.server.lock.Command;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The log and its state, as the rest of the node sees them. For use by any thread. */
+/** The log and its state, as the rest of the node sees them. Thread-safe. */
 public interface ReplicatedLog extends LeaderLog {
 
-    /** Like {@link #propose(long, Command, Consumer)}, in the term in which this node leads now. */
+    /** Like {@link #propose(long, Command, Consumer)}, in this node's current term as leader. */
     void propose(Command command, Consumer<Verdict> verdict);
 
     /**
@@ -17,12 +17,15 @@ public interface ReplicatedLog extends LeaderLog {
      */
     void offer(Command command, Consumer<Verdict> verdict);
 
-    /** To be called after calls of {@link #offer}, when no further command is at hand. */
+    /**
+     * Appends the offered commands. Must be called after {@link #offer} once no more commands are
+     * ready.
+     */
     void appendOffered();
 
     /**
-     * Whether this node leads and accepts proposals. May be out of date; cheap enough for each
-     * request.
+     * Whether this node is the leader and accepts proposals. May be out of date; cheap enough for
+     * each request.
      */
     boolean isLeading();
 
@@ -35,8 +38,8 @@ public interface ReplicatedLog extends LeaderLog {
     }
 
     /**
-     * Returns the raft addresses of the members in the log, as {@code host:port}, in order; none
-     * before the start. May wait for a write of the engine.
+     * Returns the Raft addresses of the members in the log, as {@code host:port}, in order; empty
+     * before startup. May block while the engine writes.
      */
     List<String> memberAddresses();
 }

@@ -2,7 +2,7 @@ package io.raftlock.server.log;
 
 import io.raftlock.server.lock.Outcome;
 
-/** What became of a proposal: done, refused without effect, or unknown. */
+/** The result of a proposal: done, refused without effect, or unknown. */
 public sealed interface Verdict {
 
     /** Committed and applied. The outcome may be a refusal by the state machine. */
@@ -13,7 +13,7 @@ public sealed interface Verdict {
         }
     }
 
-    /** Not appended: this node does not lead, or leads in another term. */
+    /** Not appended: this node is not the leader, or not in the requested term. */
     record NotLeader() implements Verdict {
         @Override
         public Kind kind() {
@@ -39,7 +39,7 @@ public sealed interface Verdict {
 
     Kind kind();
 
-    /** Whether the command has no effect for certain, now or later. */
+    /** Whether the command is certain never to take effect. */
     default boolean isWithoutEffect() {
         return switch (kind()) {
             case NOT_LEADER, BUSY -> true;

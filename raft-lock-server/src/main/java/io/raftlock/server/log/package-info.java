@@ -1,4 +1,6 @@
-/** The replicated log as the rest of the node sees it: proposals, their verdicts, and who leads. */
+/**
+ * The replicated log as the rest of the node sees it: proposals, their verdicts, and leadership.
+ */
 @NullMarked
 package io.raftlock.server.log;
 
