@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The users. While there are none but {@link User#ANYONE}, access control is off, and everybody may
- * use all locks. Owned by the state machine.
+ * The users and their rights. Until there is a user other than {@link User#ANYONE}, access control
+ * is off and every client may use every lock. Owned by the state machine.
  */
 public final class Access {
     static final int MAX_USERS = 10_000;
@@ -42,7 +42,7 @@ public final class Access {
         byId.remove(user.id());
     }
 
-    /** Whether what somebody may do depends on who it is. */
+    /** Whether access control is enabled. */
     public boolean isOn() {
         return isOn;
     }
@@ -52,19 +52,19 @@ public final class Access {
         return byName.get(name);
     }
 
-    /** Returns the user of a session, or null if it may have none like that. */
+    /** Returns the user with this id, or null if the id is not valid for a session. */
     public @Nullable User find(long id) {
         return isOn ? byId.get(id) : id == User.ANYONE.id() ? User.ANYONE : null;
     }
 
-    /** Returns the users after that name, in the order of their names. */
+    /** Returns the users after that name, in name order. */
     public List<User> after(String name, int most) {
         return byName.tailMap(name, false).values().stream().limit(most).toList();
     }
 
     /**
-     * Returns the name by which quotas know a client: that of its user, as any other can be made
-     * up.
+     * Returns the name that identifies a client for quotas. The user name takes precedence, because
+     * the client can choose its own name freely.
      */
     public String clientName(long userId, ClientMetadata client) {
         User user = find(userId);
@@ -86,16 +86,16 @@ public final class Access {
     }
 
     /**
-     * Makes a change. Made twice, it has the effect and the outcome of one.
+     * Applies a change. Repeating it has no further effect.
      *
-     * @param id of the user, if it gets a new one
-     * @param isInUse whether there are sessions without a user
+     * @param id the id to assign if the user is added or its secret is renewed
+     * @param hasSessions whether there are unauthenticated sessions
      */
-    Outcome change(long id, UserChange change, boolean isInUse) {
+    Outcome change(long id, UserChange change, boolean hasSessions) {
         String name = change.name();
         User user = byName.get(name);
         if (change instanceof UserChange.Add add) {
-            return add(new User(id, name, add.secretHash(), List.of()), isInUse);
+            return add(new User(id, name, add.secretHash(), List.of()), hasSessions);
         }
         if (user == null) {
             return refused("there is no user \"%s\": see \"raft-lock users list\"".formatted(name));
@@ -111,7 +111,7 @@ public final class Access {
                 : replace(user, null);
     }
 
-    private Outcome add(User added, boolean isInUse) {
+    private Outcome add(User added, boolean hasSessions) {
         User present = byName.get(added.name());
         if (present != null) {
             return present.secretHash().equals(added.secretHash())
@@ -130,7 +130,7 @@ public final class Access {
             put(User.ANYONE);
         } else if (isOn) {
             put(added);
-        } else if (isInUse && !byName.containsKey(User.ANYONE.name())) {
+        } else if (hasSessions && !byName.containsKey(User.ANYONE.name())) {
             return refused(
                     "with the first user, all clients without credentials would lose their locks:"
                             + " add the user \"anyone\" first, who stands for them, and remove it"
@@ -177,13 +177,13 @@ public final class Access {
         return user.with(user.rights().stream().filter(each -> !each.equals(right)).toList());
     }
 
-    /** Replaces a user by one who may do less, or by none. */
+    /** Replaces a user with one that has fewer rights, or removes it if {@code changed} is null. */
     private Outcome replace(User user, @Nullable User changed) {
-        boolean isLast =
+        boolean isLastAdministrator =
                 user.isAdministrator()
                         && (changed == null || !changed.isAdministrator())
                         && byName.values().stream().filter(User::isAdministrator).count() == 1;
-        if (isLast) {
+        if (isLastAdministrator) {
             return refused(
                     "\"%s\" is the last who may administer the cluster: let another user do so first"
                             .formatted(user.name()));

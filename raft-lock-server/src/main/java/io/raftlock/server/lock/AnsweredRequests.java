@@ -35,7 +35,7 @@ final class AnsweredRequests {
         return answers.size();
     }
 
-    /** Drops the answers that the client has. An older acknowledgement changes nothing. */
+    /** Drops the answers that the client has received. A stale acknowledgement has no effect. */
     void acknowledge(long upTo) {
         if (upTo <= answeredUpTo) {
             return;
@@ -53,7 +53,7 @@ final class AnsweredRequests {
         }
     }
 
-    /** Returns the answer to a request that has been here before, or null if it is new. */
+    /** Returns the answer to a retried request, or null if the request is new. */
     @Nullable Outcome answerTo(long number) {
         if (number <= answeredUpTo) {
             return new Outcome.Refused(ErrorCode.ALREADY_COMPLETED);
@@ -89,7 +89,7 @@ final class AnsweredRequests {
         return answers.size() <= ProtocolLimits.MAX_UNANSWERED_REQUESTS - 2;
     }
 
-    /** Adds the answer to a request, or replaces the one that it has. */
+    /** Stores the answer to a request, replacing any previous one. */
     void put(long number, Outcome outcome) {
         SessionRecord.Answer answer = new SessionRecord.Answer(number, outcome);
         footprint.add(Footprint.ofAnswer(outcome));
@@ -108,8 +108,8 @@ final class AnsweredRequests {
         }
     }
 
-    /** Counts the answers, and all later ones, in the footprint of the whole state. */
-    void countIn(Footprint total) {
+    /** Charges current and future answers to the given footprint. */
+    void chargeTo(Footprint total) {
         total.add(footprint.bytes());
         footprint = total;
     }

@@ -3,9 +3,9 @@ package io.raftlock.server.lock;
 import java.util.List;
 
 /**
- * The effect of one entry: an outcome for each command, and notices for others.
+ * The effect of one entry: an outcome for each command, and notices for the affected sessions.
  *
- * @param heldMillis how long each hold lasted that has ended, but for cached ones
+ * @param heldMillis the durations of the holds that ended, excluding cached ones
  */
 public record Applied(List<Outcome> outcomes, List<Notice> notices, List<Long> heldMillis) {
     public Applied(List<Outcome> outcomes, List<Notice> notices) {

@@ -7,7 +7,7 @@ import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
 
-/** Says what a new claim can have of the locks as they are. */
+/** Decides whether a new claim can be granted or queued in the current state. */
 final class Availability {
     private final Locks locks;
 
@@ -16,22 +16,24 @@ final class Availability {
     }
 
     /** Returns why the claim can neither hold its locks nor wait for them, or null if it can. */
-    @Nullable ErrorCode objectionTo(Claim claim) {
+    @Nullable ErrorCode refusalFor(Claim claim) {
         for (LockName name : claim.names()) {
             Lock lock = locks.find(name);
             if (locks.latches().has(name) && claim.lock().mode().kind() != LockMode.Kind.LATCH) {
                 return ErrorCode.WRONG_KIND;
             }
-            ErrorCode objection =
-                    lock == null ? null : lock.objectionTo(claim, locks.limits().has(name));
-            if (objection != null) {
-                return objection;
+            ErrorCode refusal =
+                    lock == null ? null : lock.refusalFor(claim, locks.limits().has(name));
+            if (refusal != null) {
+                return refusal;
             }
         }
         return null;
     }
 
-    /** Whether the request is for one mutex whose name is not in use, as most are. */
+    /**
+     * Whether the request is for a single mutex whose name is not in use. This is the common case.
+     */
     boolean isUncontended(LockRequest wanted) {
         return wanted.mode().kind() == LockMode.Kind.MUTEX
                 && !wanted.isSet()
@@ -51,7 +53,7 @@ final class Availability {
         return true;
     }
 
-    /** Whether nobody else may wait for one of the claim's locks. */
+    /** Whether any of the claim's locks has a full queue. */
     boolean isFull(Claim claim) {
         return claim.names().stream()
                 .map(locks::find)

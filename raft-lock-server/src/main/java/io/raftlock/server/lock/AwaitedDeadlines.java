@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The first deadline of each lock that somebody waits for. The leader ends these holds before all
- * others, so that a mass expiry delays no waiter.
+ * The earliest hold deadline of each lock that has waiters. The leader expires these holds first,
+ * so that a mass expiry delays no waiter.
  */
 final class AwaitedDeadlines {
     private record Due(long atMillis, Command.ExpireHold expiry) {

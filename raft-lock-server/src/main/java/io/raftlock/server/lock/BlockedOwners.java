@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The owners that do nothing else until they have the lock that they wait for. */
+/** The owners that are blocked in an untimed wait for a lock. */
 final class BlockedOwners {
     private record Wait(Owner owner, long number) implements Comparable<Wait> {
         @Override
@@ -35,7 +35,7 @@ final class BlockedOwners {
 
     private final TreeMap<Use, Claim> uses = new TreeMap<>(Use.ORDER);
 
-    /** Those that hold a lock. Crowds of waiters seldom do, so these are few. */
+    /** The blocked owners that hold a lock. Few waiters in long queues do, so this set is small. */
     private final TreeSet<Owner> holders = new TreeSet<>();
 
     void add(Claim claim) {
@@ -56,7 +56,7 @@ final class BlockedOwners {
         }
     }
 
-    /** To be called when a wait or a hold of an owner has begun or ended, if it may be blocked. */
+    /** Must be called whenever a possibly blocked owner begins or ends a wait or a hold. */
     void update(Owner owner, boolean holdsAnything) {
         if (holdsAnything && waitOf(owner) != null) {
             holders.add(owner);
@@ -66,23 +66,25 @@ final class BlockedOwners {
     }
 
     /**
-     * Returns holds of the lock among which are all of blocked owners, as far as the steps allow.
-     * Looks at the lock's holders or at the blocked holders of any lock, whichever are fewer.
+     * Returns the lock's holds whose owners are blocked, and possibly others. The result is
+     * incomplete if the search runs out of steps. Scans the lock's holders or the blocked holders
+     * of all locks, whichever are fewer.
      *
-     * @param asking an owner that is about to be blocked, or null
+     * @param requester an owner that is about to be blocked, or null
      */
-    List<Grant> holdsOfWaiters(Lock lock, @Nullable Owner asking, WorkBudget.Search search) {
+    List<Grant> holdsOfBlockedOwners(
+            Lock lock, @Nullable Owner requester, WorkBudget.Search search) {
         List<Grant> found = new ArrayList<>();
-        if (asking != null && lock.kind() != LockMode.Kind.MUTEX) {
-            found.addAll(lock.grantsOf(asking));
+        if (requester != null && lock.kind() != LockMode.Kind.MUTEX) {
+            found.addAll(lock.grantsOf(requester));
         }
-        // Half of the steps are kept for what the holders wait for.
+        // Reserve half of the steps for following the holders' waits.
         int most = Math.max(1, search.stepsLeft() / 2);
         if (lock.kind() == LockMode.Kind.MUTEX) {
             found.addAll(lock.grants());
         } else if (lock.holdCount() <= holders.size()) {
             for (Grant hold : lock.grants(most)) {
-                if (search.step() && !hold.claim().owner().equals(asking)) {
+                if (search.step() && !hold.claim().owner().equals(requester)) {
                     found.add(hold);
                 }
             }
@@ -90,7 +92,7 @@ final class BlockedOwners {
             Iterator<Owner> owners = holders.iterator();
             for (int at = 0; at < most && owners.hasNext() && search.step(); at++) {
                 Owner owner = owners.next();
-                if (!owner.equals(asking)) {
+                if (!owner.equals(requester)) {
                     found.addAll(lock.grantsOf(owner));
                 }
             }
@@ -98,21 +100,22 @@ final class BlockedOwners {
         return found;
     }
 
-    /** Returns the wait of the owner that has the hold, or uses it if it is cached; or null. */
+    /**
+     * Returns the untimed wait of the hold's owner, or of its current user if it is cached; null if
+     * there is none.
+     */
     @Nullable Claim waitOfHolder(Grant hold) {
         return hold.hasUnknownUser() ? userOf(hold.claim()) : waitOf(hold.claim().owner());
     }
 
-    /** Returns what the owner waits for, or null if it may be doing something. */
+    /** Returns the owner's untimed wait, or null if the owner is not blocked. */
     @Nullable Claim waitOf(Owner owner) {
-        // An older wait of the same owner is one that it has given up: its cancel is not here yet.
+        // Any older wait of this owner was abandoned, and its cancel has not arrived yet.
         Map.Entry<Wait, Claim> last = waits.floorEntry(new Wait(owner, Long.MAX_VALUE));
         return last != null && last.getKey().owner().equals(owner) ? last.getValue() : null;
     }
 
-    /**
-     * Returns the wait of the owner that uses this cached hold, or null if none that waits does.
-     */
+    /** Returns the wait of the blocked owner that is using this cached hold, or null. */
     @Nullable Claim userOf(Claim hold) {
         Map.Entry<Use, Claim> last =
                 uses.floorEntry(new Use(hold.session(), hold.number(), Long.MAX_VALUE));

@@ -1,14 +1,14 @@
 package io.raftlock.server.lock;
 
 /**
- * The bounds that decide what a command does. All nodes must have the same, so only tests use other
- * values than {@link #STANDARD}, and changing those takes a new format.
+ * The limits that affect the outcome of commands. They must be equal on all nodes, so only tests
+ * deviate from {@link #STANDARD}, and changing it requires a new format.
  *
- * @param latches how many latches are kept
- * @param semaphores how many resized semaphores are kept
- * @param changesPerEntry how many waiters are granted and holds expired in one entry
- * @param stepsPerSearch how many holds and waits one search for a deadlock looks at
- * @param stepsPerEntry the same for all searches of one entry
+ * @param latches the maximum number of stored latches
+ * @param semaphores the maximum number of resized semaphores
+ * @param changesPerEntry how many waiters one entry may grant and holds it may expire, in total
+ * @param stepsPerSearch how many holds and waits one deadlock search may visit
+ * @param stepsPerEntry how many all searches of one entry may visit together
  */
 public record Capacity(
         int latches, int semaphores, int changesPerEntry, int stepsPerSearch, int stepsPerEntry) {

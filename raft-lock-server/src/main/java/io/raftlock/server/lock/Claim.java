@@ -12,7 +12,7 @@ import java.util.List;
 /** An acquire that waits for its lock or holds it. */
 public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms extras) {
 
-    /** No session has this id. */
+    /** The session id of reservations. No real session has it. */
     static final SessionId NOBODY = new SessionId(0);
 
     static final Comparator<Claim> ORDER =
@@ -28,12 +28,12 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
                 NOBODY, 0, new LockRequest(of.name(), secret, of.maxHoldMillis(), of.metadata()));
     }
 
-    /** Returns the claim of a key. Lists show its metadata, and nobody can take it up. */
+    /** Returns the claim of a Redis key. Listings show its metadata, and it cannot be taken up. */
     static Claim key(LockName name) {
         return new Claim(NOBODY, 0, new LockRequest(name, 0, 0, "Redis key"));
     }
 
-    /** Whether nobody has the lock, and it is kept from others. */
+    /** Whether this is a reservation: a hold without a session. */
     boolean isReservation() {
         return session.equals(NOBODY);
     }
@@ -52,17 +52,20 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
         return 1 + lock.terms().others().size();
     }
 
-    /** Whether the owner has said that it uses this cached hold while it waits. */
+    /** Whether the owner has declared that it is using this cached hold while it waits. */
     boolean uses(Claim hold) {
         return session.equals(hold.session) && lock.terms().inUse().contains(hold.number);
     }
 
     /** Whether this claim's owner has the hold, or uses it if it is cached. */
-    boolean isOfHolder(Grant hold) {
+    boolean isFromHolderOf(Grant hold) {
         return hold.hasUnknownUser() ? uses(hold.claim()) : owner().equals(hold.claim().owner());
     }
 
-    /** Whether it stands for callers that wait in their client, and pass the lock on there. */
+    /**
+     * Whether this claim represents a queue of callers in the client, which hand off the lock
+     * locally.
+     */
     boolean isProxy() {
         return extras.get(ExtraTerm.HAND_OFF) != 0;
     }

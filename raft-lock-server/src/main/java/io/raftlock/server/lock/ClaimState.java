@@ -1,6 +1,6 @@
 package io.raftlock.server.lock;
 
-/** What has become of an acquire. */
+/** The current state of an acquire. */
 public sealed interface ClaimState {
     record Waiting() implements ClaimState {}
 

@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Grants claims and ends them, so that locks and sessions agree. Owned by the state machine. */
+/** Grants and ends claims, keeping locks and sessions consistent. Owned by the state machine. */
 final class Claims {
     private final Sessions sessions;
     private final Locks locks;
@@ -50,7 +50,7 @@ final class Claims {
      * Prepares for the next entry.
      *
      * @param clockMillis the cluster clock
-     * @param effect of the entry, which its commands add to
+     * @param effect collects the notices and hold durations of the entry
      */
     void begin(long clockMillis, Applied effect) {
         this.clockMillis = clockMillis;
@@ -72,14 +72,14 @@ final class Claims {
     }
 
     /** Returns the client that a reservation of this session is charged to, or null. */
-    @Nullable String charged(Session session) {
+    @Nullable String chargedClient(Session session) {
         return rules.tracksHandovers() ? session.usage().name() : null;
     }
 
     /** Ends all holds and waits of sessions that end together. */
     void endAll(LogPosition at, List<Session> ended, HoldRecord.Outcome cause) {
-        // Waits end first, or a lock could pass to a claim that ends too. The next hold would have
-        // the same token.
+        // End the waits first. Otherwise a lock could be granted to a claim that is about to end,
+        // and the next hold would get the same token.
         Set<LockName> awaited = new LinkedHashSet<>();
         ended.forEach(session -> endWaits(session, awaited));
         ended.forEach(session -> endHolds(at, session, cause));
@@ -122,7 +122,7 @@ final class Claims {
         awaited.forEach(name -> admitWaiters(at, name));
     }
 
-    /** Ends a wait without a grant. Then others may fit: see {@link #admitWaiters}. */
+    /** Ends a wait without a grant. This may unblock other waiters: see {@link #admitWaiters}. */
     void refuseWaiter(Claim claim, Outcome.Refused why) {
         Session session = sessions.get(claim.session());
         stopWaiting(session, claim);
@@ -132,7 +132,10 @@ final class Claims {
         }
     }
 
-    /** Ends as many of the holds as the entry has room for. The leader asks again for the rest. */
+    /**
+     * Expires as many of the holds as the entry's budget allows. The leader proposes the rest
+     * again.
+     */
     Outcome expireHold(LogPosition at, Command.ExpireHold expire) {
         Lock lock = locks.find(expire.name());
         List<Grant> expired =
@@ -140,20 +143,20 @@ final class Claims {
                         ? List.of()
                         : lock.expired(expire.token(), clockMillis, budget.changesLeft());
         for (Grant hold : expired) {
-            if (budget.change(hold.claim())) {
+            if (budget.tryCharge(hold.claim())) {
                 expire(at, hold);
             }
         }
         return expired.isEmpty() ? new Outcome.Overtaken() : new Outcome.Done();
     }
 
-    /** Ends the holds of a lock whose deadline has passed, as many as the entry has room for. */
+    /** Expires as many of a lock's overdue holds as the entry's budget allows. */
     void expireOverdue(LogPosition at, LockName name) {
         if (!locks.totals().deadlines().hasOverdue(clockMillis)) {
             return;
         }
         Grant hold = firstExpired(name);
-        while (hold != null && budget.change(hold.claim())) {
+        while (hold != null && budget.tryCharge(hold.claim())) {
             expire(at, hold);
             hold = firstExpired(name);
         }
@@ -191,12 +194,12 @@ final class Claims {
         Recall forced = session.recalls().forced(number);
         if (forced != null) {
             session.recalls().put(new Recall(number, hold.token(), forced.graceEndMillis(), true));
-            // A late retry must not be granted what the next owner has.
+            // A late retry must not report a grant once the next owner has the lock.
             session.requests().update(number, new Outcome.Refused(ErrorCode.CANCELLED));
-            // Before the next grant: a client of version 1 has not heard the recall.
+            // Notify before the next grant, because version 1 clients receive no recalls.
             notices.add(new Notice.HoldEnded(session.id(), number, hold.token(), EndReason.FORCED));
         }
-        // An extension may have set an end before that of the shortest hold.
+        // An extension may have set a deadline that falls within the minimum hold.
         endHold(at, session, hold.claim(), HoldRecord.Outcome.TIME_LIMIT);
         if (forced == null) {
             notices.add(
@@ -205,19 +208,19 @@ final class Claims {
         }
     }
 
-    /** After a wait has ended, those behind it may fit. */
+    /** Grants the waiters that now fit, as far as the entry's budget allows. */
     void admitWaiters(LogPosition at, LockName name) {
         locks.admit(name, withinBudget(at));
     }
 
-    /** Grants all waiters that fit, however many they are. */
+    /** Grants all waiters that fit, regardless of the budget. */
     void admitAllWaiters(LogPosition at, LockName name) {
         locks.admit(name, next -> grantWaiter(at, next));
     }
 
-    /** Goes on with the grants that earlier entries had no room for. */
+    /** Resumes the grants that exceeded the budget of earlier entries. */
     void admitDeferred(LogPosition at) {
-        while (!locks.deferred().isEmpty() && budget.change(1)) {
+        while (!locks.deferred().isEmpty() && budget.tryCharge(1)) {
             LockName next = locks.deferred().iterator().next();
             locks.deferred().remove(next);
             admitWaiters(at, next);
@@ -225,10 +228,10 @@ final class Claims {
     }
 
     private Locks.Admission withinBudget(LogPosition at) {
-        return next -> budget.change(next) ? grantWaiter(at, next) : null;
+        return next -> budget.tryCharge(next) ? grantWaiter(at, next) : null;
     }
 
-    /** Grants a waiter that passes the sets ahead of it. */
+    /** Grants a waiter that bypasses the sets ahead of it. */
     void grantOutOfTurn(LogPosition at, Claim waiter) {
         locks.grantOutOfTurn(grantWaiter(at, waiter));
     }
@@ -238,7 +241,10 @@ final class Claims {
         session.removeWait(claim);
     }
 
-    /** Ends a hold that its owner never got. A reservation that it took up is restored. */
+    /**
+     * Ends a hold whose grant never reached its owner, and restores any reservation that it took
+     * up.
+     */
     void cancelHold(LogPosition at, Session session, Grant hold) {
         Claim claim = hold.claim();
         reports.ended(hold, HoldRecord.Outcome.CANCELLED);
@@ -253,13 +259,16 @@ final class Claims {
         }
     }
 
-    /** Ends a hold that was wanted. The lock may have to stay taken for a while. */
+    /**
+     * Ends a hold that was not cancelled. A reservation covers the rest of its minimum hold, unless
+     * the release was forced.
+     */
     void endHold(LogPosition at, Session session, Claim claim, HoldRecord.Outcome cause) {
         Grant hold = locks.grantOf(claim);
         if (hold != null) {
             reports.ended(hold, cause);
         }
-        Grant rest = hold == null ? null : hold.withoutSession(clockMillis, charged(session));
+        Grant rest = hold == null ? null : hold.withoutSession(clockMillis, chargedClient(session));
         if (hold != null && hold.sinceMillis() != 0 && hold.spare().isEmpty()) {
             heldMillis.add(clockMillis - hold.sinceMillis());
         }

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A command to the state machine, as the log has it. */
+/** A state machine command, as stored in the log. */
 public sealed interface Command {
 
     /**
      * Opens a session.
      *
-     * @param user id of the user that it belongs to
+     * @param user the id of the session's user
      */
     record OpenSession(SessionSecret secret, long ttlMillis, ClientMetadata metadata, long user)
             implements Command {
-        /** Makes the command of a client that has shown no credentials. */
+        /** Creates the command for an unauthenticated client. */
         public OpenSession(SessionSecret secret, long ttlMillis, ClientMetadata metadata) {
             this(secret, ttlMillis, metadata, User.ANYONE.id());
         }
@@ -41,10 +41,10 @@ public sealed interface Command {
     record CloseSession(SessionId session, SessionSecret secret) implements Command {}
 
     /**
-     * The leader has heard nothing from the session for its whole TTL.
+     * Expires a session that has been silent for its whole TTL.
      *
-     * @param lastCommand position of the last command of the session that the leader knew of; a
-     *     later one proves that the session is alive
+     * @param lastCommand the position of the session's last command known to the leader; a later
+     *     command proves that the session is alive
      */
     record ExpireSession(SessionId session, long lastCommand) implements Command {}
 
@@ -53,57 +53,57 @@ public sealed interface Command {
      * instead of a full TTL.
      *
      * @param lastCommand as in {@link ExpireSession}
-     * @param silentMillis for how long the leader has heard nothing from the session
+     * @param silentMillis the time since the leader last heard from the session
      */
     record CheckpointTtl(SessionId session, long lastCommand, long silentMillis)
             implements Command {}
 
-    /** Clears the checkpoint of a session that was heard again: it has its full TTL. */
+    /** Clears the checkpoint of a session that is active again, restoring its full TTL. */
     record ResetTtl(SessionId session) implements Command {}
 
-    /** An operator deletes the latch, the resized number and the reservation of a name. */
+    /** Deletes a name's latch, resized permit count and reservation on behalf of an operator. */
     record ForceDelete(LockName name) implements Command {}
 
     /**
-     * The leases of all holds of the lock with this token have run out on the cluster clock. Only
-     * holds that were granted together have the same token.
+     * Ends the lock's holds with this token whose time limit has passed on the cluster clock. Holds
+     * share a token only if they were granted together.
      */
     record ExpireHold(LockName name, long token) implements Command {}
 
-    /** Advances the cluster clock by the stamp of its entry, and goes on with deferred work. */
+    /** Advances the cluster clock to the stamp of its entry, and resumes deferred work. */
     record Stamp() implements Command {}
 
     /**
-     * All members can read this format of entries and snapshots.
+     * Records that all members can read this format of entries and snapshots.
      *
-     * <p>One number for the cluster and not one for each member: that is all anybody decides by,
-     * and it needs no command that an older version cannot read.
+     * <p>There is one number for the cluster rather than one per member: no decision needs more,
+     * and it requires no command that an older version cannot read.
      */
     record RaiseFormat(int format) implements Command {}
 
     /**
-     * Sets who belongs to the cluster, unless that has changed meanwhile.
+     * Replaces the membership, unless it has changed in the meantime.
      *
-     * @param membership whose version is that of the membership it replaces
+     * @param membership the new membership, carrying the version of the one that it replaces
      */
     record SetMembership(Membership membership) implements Command {}
 
     /**
-     * Starts the grace period of a restored cluster again, unless it has a session.
+     * Restarts the restore grace period, unless a session is open.
      *
-     * @param tokenFloor all later tokens are above it
+     * @param tokenFloor an exclusive lower bound for all later tokens
      */
     record RestartGrace(long tokenFloor, long graceMillis) implements Command {}
 
-    /** Changes a user and what it may do. */
+    /** Changes a user or its rights. */
     record ChangeUser(UserChange change) implements Command {}
 
     /**
-     * An operator takes a lock from its holders.
+     * Revokes a lock from its holders on behalf of an operator.
      *
-     * @param token of the holds to end, or 0 for all
-     * @param graceMillis in which they may finish
-     * @param session whose holds to end, or one with the id 0 for any
+     * @param token the token of the holds to end, or 0 for all
+     * @param graceMillis the revocation grace period, in which the holders may finish
+     * @param session the session whose holds to end, or id 0 for any
      */
     record ForceRelease(
             LockName name, long token, long graceMillis, String reason, SessionId session)
@@ -150,15 +150,15 @@ public sealed interface Command {
     }
 
     /**
-     * A command that may end holds, with who sent it and why. Has the effect of that command; the
-     * rest is for the history.
+     * Wraps a command that may end holds with its sender and reason. These are only recorded in the
+     * history; the effect is that of the wrapped command.
      */
     record Attributed(String user, String reason, Command command) implements Command {
         public Attributed {
             Invariant.check(mayCarry(command.kind()), "only an operator's command is attributed");
         }
 
-        /** Returns the close of a session that its own client has given up. It has no user. */
+        /** Marks the close of a session as given up by its own client. The user is empty. */
         public static Attributed givenUp(CloseSession close) {
             return new Attributed("", "", close);
         }
@@ -179,19 +179,19 @@ public sealed interface Command {
     /**
      * Tells the history how the cluster clock relates to the leader's wall clock. Changes no state.
      *
-     * @param afterMillis the offset holds for all later times of the cluster clock in this term
+     * @param afterMillis the cluster time after which the offset applies, for the rest of this term
      * @param offsetMillis the time since the epoch minus the cluster clock
      */
     record AnnounceClock(long afterMillis, long offsetMillis) implements Command {}
 
-    /** Bytes in the log that are not a command: refused, on every node alike. */
+    /** An unreadable command in the log. Every node refuses it. */
     record Malformed() implements Command {}
 
     /**
-     * A request of a client, which takes effect at most once by its number.
+     * A client request, deduplicated by its number so that it takes effect at most once.
      *
-     * @param request a count-down or a resize is always in its form with a lifetime, which may be
-     *     0, and an acquire is without its extras
+     * @param request the normalized request: a count-down or resize always has a lifetime, which
+     *     may be 0, and an acquire is separated from its extras
      */
     record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
         public Numbered {
@@ -294,7 +294,7 @@ public sealed interface Command {
         return Kind.TABLE.kindOf(this);
     }
 
-    /** The first format of entries and snapshots that has this command. */
+    /** The first format of entries and snapshots that supports this command. */
     default int requiredFormat() {
         return kind().format();
     }
@@ -313,7 +313,7 @@ public sealed interface Command {
         STAMP(8, 1, Stamp.class),
         RAISE_FORMAT(11, 2, RaiseFormat.class),
         SET_MEMBERSHIP(12, Snapshot.MEMBERSHIP_FORMAT, SetMembership.class),
-        /** An acquire of what the first format does not have. */
+        /** An acquire with options that format 1 does not support. */
         ACQUIRE_WITH_OPTIONS(13, Snapshot.KINDS_FORMAT, Request.Acquire.class),
         EXTEND_HOLD(14, Snapshot.KINDS_FORMAT, Request.ExtendHold.class),
         DETACH_HOLD(15, Snapshot.KINDS_FORMAT, Request.DetachHold.class),
@@ -368,12 +368,15 @@ public sealed interface Command {
             return code;
         }
 
-        /** The first format of entries and snapshots that has this kind. */
+        /** The first format of entries and snapshots that supports this kind. */
         public int format() {
             return format;
         }
 
-        /** The record whose components the log has: the command, or the request it carries. */
+        /**
+         * The record whose components are written to the log: the command, or the request it
+         * carries.
+         */
         public Class<?> body() {
             return body;
         }

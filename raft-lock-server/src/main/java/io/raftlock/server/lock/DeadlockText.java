@@ -7,14 +7,16 @@ import io.raftlock.protocol.SessionId;
 import java.util.List;
 import java.util.function.Function;
 
-/** Explains a deadlock to people. The text is state, so it must not depend on the locale. */
+/**
+ * Formats the message for a deadlock. It is replicated state, so it must not depend on the locale.
+ */
 final class DeadlockText {
     private static final int MAX_LINKS = 6;
     private static final int MAX_NAME_CHARS = 60;
 
     private DeadlockText() {}
 
-    /** Names the locks and owners of a cycle, the last of which is the one that asks. */
+    /** Describes the locks and owners of a cycle. The last owner is the requester. */
     static String of(
             List<Deadlocks.Link> cycle, Function<SessionId, ClientMetadata> clients, Rules rules) {
         StringBuilder text = new StringBuilder("waiting would never end: ");
@@ -30,7 +32,7 @@ final class DeadlockText {
                     .append(at == last ? "this owner" : owner(link.by(), clients, rules))
                     .append(at == last ? "" : ", who waits: ");
         }
-        return cut(text.toString());
+        return truncate(text.toString());
     }
 
     private static String owner(
@@ -53,18 +55,20 @@ final class DeadlockText {
                 : text.substring(0, text.offsetByCodePoints(0, MAX_NAME_CHARS)) + "…";
     }
 
-    /** Cuts the text so that it fits into the field of an answer. */
-    private static String cut(String text) {
-        String cut = text;
-        while (bytesOf(cut) > ProtocolLimits.MAX_METADATA_BYTES) {
-            int points = cut.codePointCount(0, cut.length());
-            cut = cut.substring(0, cut.offsetByCodePoints(0, points - 1 - points / 10));
+    /** Truncates the text to fit into a response field. */
+    private static String truncate(String text) {
+        String truncated = text;
+        while (utf8Length(truncated) > ProtocolLimits.MAX_METADATA_BYTES) {
+            int points = truncated.codePointCount(0, truncated.length());
+            truncated =
+                    truncated.substring(
+                            0, truncated.offsetByCodePoints(0, points - 1 - points / 10));
         }
-        return cut;
+        return truncated;
     }
 
     /** Returns the length in UTF-8. */
-    private static int bytesOf(String text) {
+    private static int utf8Length(String text) {
         return text.codePoints()
                 .map(point -> point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4)
                 .sum();

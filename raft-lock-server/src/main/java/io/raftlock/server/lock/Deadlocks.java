@@ -13,28 +13,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One search for owners that would wait for each other for ever.
+ * A single search for a deadlock.
  *
- * <p>An owner is stuck if it waits without a time limit, and the owners that are not stuck cannot
- * free what it waits for, whatever they do. So a cycle through one permit of a semaphore is no
- * deadlock if somebody else can return another one. Holds that end by themselves never block. A
- * cached lock blocks only while an owner that waits says that it uses it.
+ * <p>An owner is <i>stuck</i> if it waits without a timeout, and the owners that are not stuck
+ * could not free what it waits for, even by releasing everything. A cycle through one permit of a
+ * semaphore is thus no deadlock if another holder can return a permit. Holds with a deadline never
+ * block. A cached lock blocks only while a waiting owner declares that it is using it.
  *
- * <p>The search follows holders that wait, and never walks a queue. Those ahead in the queue of a
- * shared lock wait for the same holders, so only their largest request matters. Sets ahead in the
- * queue of a mutex do not matter at all: see {@link SetPassing}.
+ * <p>The search follows waiting holders, and never walks a queue. Earlier waiters for a shared lock
+ * wait for the same holders, so only their largest request matters. Earlier sets in the queue of a
+ * mutex do not matter at all: see {@link SetPassing}.
  */
 final class Deadlocks {
     /**
-     * One owner waits for another.
+     * An edge of the wait-for graph.
      *
-     * @param lock that the first one waits for
-     * @param by the claim of the other
-     * @param isHold whether it holds the lock, or is ahead in its queue
+     * @param lock the awaited lock
+     * @param by the claim that blocks the waiter
+     * @param isHold true if that claim holds the lock, false if it is ahead in the queue
      */
     record Link(LockName lock, Claim by, boolean isHold) {}
 
-    /** An owner that waits, and the locks in this search that it holds. */
+    /** A waiting owner, and its holds on the locks in this search. */
     private static final class Waiter {
         private final Owner owner;
         private final Claim wait;
@@ -49,12 +49,12 @@ final class Deadlocks {
 
     private record Held(Awaited of, Waiter by, Claim claim) {}
 
-    /** A lock that somebody in this search waits for, and those of its holders that wait. */
+    /** A lock that an owner in this search waits for, and the holds of its waiting holders. */
     private static final class Awaited {
         private final Lock lock;
         private final List<Held> holds = new ArrayList<>();
 
-        /** The permits of the holders that are still taken to be stuck. */
+        /** The permits of the holders that are still presumed stuck. */
         private long stuckPermits;
 
         private Awaited(Lock lock) {
@@ -65,7 +65,7 @@ final class Deadlocks {
     private final Locks locks;
     private final BlockedOwners blocked;
     private final WorkBudget.Search search;
-    private final Waiter asking;
+    private final Waiter requester;
     private final LinkedHashMap<Owner, Waiter> byOwner = new LinkedHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final LinkedHashMap<LockName, Awaited> awaited = new LinkedHashMap<>();
@@ -74,27 +74,30 @@ final class Deadlocks {
         this.locks = locks;
         this.blocked = blocked;
         this.search = search;
-        asking = new Waiter(claim);
-        byOwner.put(asking.owner, asking);
-        waiters.add(asking);
+        requester = new Waiter(claim);
+        byOwner.put(requester.owner, requester);
+        waiters.add(requester);
     }
 
     /**
-     * Returns a cycle of waits that the claim closes, from the claim on. It is empty if the claim's
-     * locks can become free, or the search runs out of steps.
+     * Returns the wait cycle that the claim closes, starting at the claim. The list is empty if the
+     * claim's locks can become free, or if the search runs out of steps.
      *
-     * @param claim which waits, or is about to
+     * @param claim a claim that is waiting or about to wait
      */
     static List<Link> closedBy(
             Claim claim, Locks locks, BlockedOwners blocked, WorkBudget.Search search) {
         Deadlocks deadlocks = new Deadlocks(locks, blocked, search, claim);
         deadlocks.collect();
-        return !deadlocks.asking.holds.isEmpty() && deadlocks.isAskingStuck()
+        return !deadlocks.requester.holds.isEmpty() && deadlocks.isRequesterStuck()
                 ? deadlocks.cycle()
                 : List.of();
     }
 
-    /** Finds all that the claim waits for. A part of it can hide a deadlock, but not feign one. */
+    /**
+     * Builds the claim's wait-for graph. An incomplete graph can miss a deadlock, but never shows a
+     * false one.
+     */
     private void collect() {
         for (int at = 0; at < waiters.size(); at++) {
             for (LockName name : waiters.get(at).wait.names()) {
@@ -106,7 +109,7 @@ final class Deadlocks {
                 if (lock != null && lock.kind() != LockMode.Kind.LATCH) {
                     Awaited next = new Awaited(lock);
                     awaited.put(name, next);
-                    blocked.holdsOfWaiters(lock, asking.owner, search)
+                    blocked.holdsOfBlockedOwners(lock, requester.owner, search)
                             .forEach(hold -> addHold(next, hold));
                 }
             }
@@ -131,15 +134,16 @@ final class Deadlocks {
     }
 
     private @Nullable Claim waitOfHolder(Grant hold) {
-        return asking.wait.isOfHolder(hold) ? asking.wait : blocked.waitOfHolder(hold);
+        return requester.wait.isFromHolderOf(hold) ? requester.wait : blocked.waitOfHolder(hold);
     }
 
     /**
-     * Lets every waiter finish that can. Those found last depend on the fewest, so they go first.
+     * Eliminates every waiter that can finish, and returns whether the requester remains. The
+     * waiters found last have the fewest dependencies, so they are checked first.
      */
-    private boolean isAskingStuck() {
+    private boolean isRequesterStuck() {
         boolean hasChanged = true;
-        while (hasChanged && asking.isStuck) {
+        while (hasChanged && requester.isStuck) {
             hasChanged = false;
             for (int at = waiters.size() - 1; at >= 0; at--) {
                 Waiter waiter = waiters.get(at);
@@ -153,7 +157,7 @@ final class Deadlocks {
                 }
             }
         }
-        return asking.isStuck;
+        return requester.isStuck;
     }
 
     private boolean isBlocked(Waiter waiter) {
@@ -169,11 +173,11 @@ final class Deadlocks {
     private boolean isBlocked(Waiter waiter, Awaited awaitedLock) {
         Lock lock = awaitedLock.lock;
         Claim upgrade =
-                asking.wait.name().equals(lock.name()) && lock.isUpgrade(asking.wait)
-                        ? asking.wait
+                requester.wait.name().equals(lock.name()) && lock.isUpgrade(requester.wait)
+                        ? requester.wait
                         : lock.upgrade();
         if (upgrade != null && upgrade.isUntimed()) {
-            // It is ahead of all others, and waits for every reader but itself.
+            // An upgrade precedes all other waiters, and waits for every other reader.
             boolean isUpgradeStuck = awaitedLock.stuckPermits > ownPermits(upgrade, awaitedLock);
             if (isUpgradeStuck || upgrade.equals(waiter.wait)) {
                 return isUpgradeStuck;
@@ -184,7 +188,7 @@ final class Deadlocks {
                 || lock.hasUntimedAhead(waiter.wait, (int) room, search);
     }
 
-    /** Returns how many of the stuck permits are the read hold of the owner that upgrades. */
+    /** Returns how many of the stuck permits belong to the upgrading owner's read hold. */
     private int ownPermits(Claim upgrade, Awaited lock) {
         Waiter owner = byOwner.get(upgrade.owner());
         if (owner == null || !owner.isStuck) {
@@ -198,16 +202,16 @@ final class Deadlocks {
         return 0;
     }
 
-    /** Returns the shortest way back to the asking owner through those that are stuck. */
+    /** Returns the shortest path through stuck owners back to the requester. */
     private List<Link> cycle() {
         record Path(@Nullable Path before, @Nullable Link link, Waiter end) {}
 
-        ArrayDeque<Path> open = new ArrayDeque<>(List.of(new Path(null, null, asking)));
+        ArrayDeque<Path> frontier = new ArrayDeque<>(List.of(new Path(null, null, requester)));
         Set<Owner> seen = new LinkedHashSet<>();
-        Set<LockName> passed = new LinkedHashSet<>();
-        while (!open.isEmpty()) {
-            Path path = open.remove();
-            if (path.end == asking && path.link != null) {
+        Set<LockName> visitedLocks = new LinkedHashSet<>();
+        while (!frontier.isEmpty()) {
+            Path path = frontier.remove();
+            if (path.end == requester && path.link != null) {
                 ArrayDeque<Link> links = new ArrayDeque<>();
                 for (Path at = path; at != null && at.link != null; at = at.before) {
                     links.addFirst(at.link);
@@ -216,15 +220,15 @@ final class Deadlocks {
             }
             for (LockName name : path.end.wait.names()) {
                 Awaited lock = awaited.get(name);
-                // The way back from an upgrade can lead through its own lock again.
-                if (lock == null || (path.end != asking && !passed.add(name))) {
+                // The path back from an upgrade can lead through its own lock again.
+                if (lock == null || (path.end != requester && !visitedLocks.add(name))) {
                     continue;
                 }
                 for (Held held : lock.holds) {
                     boolean isOwn = held.by == path.end;
                     if (held.by.isStuck && !isOwn && seen.add(held.by.owner)) {
                         Claim by = held.claim;
-                        open.add(new Path(path, new Link(name, by, true), held.by));
+                        frontier.add(new Path(path, new Link(name, by, true), held.by));
                     }
                 }
             }

@@ -5,12 +5,12 @@ import io.raftlock.protocol.LockName;
 import java.util.List;
 
 /**
- * What later entries go on with.
+ * Work that is carried over to later entries.
  *
- * @param admissions locks whose waiters fit, but were too many for one entry; in order
- * @param passes of the waiting sets that have been passed
- * @param reviewMillis when the locks that sets keep free are reviewed next, on the cluster clock
- * @param reviewedUpTo the name after which that review goes on; empty to begin anew
+ * @param admissions the locks with more grantable waiters than one entry could grant, in order
+ * @param passes the state of the waiting sets that have been bypassed
+ * @param reviewMillis the cluster time of the next review of the locks that sets keep free
+ * @param reviewedUpTo the name after which that review resumes; empty to start over
  */
 public record Deferred(
         List<LockName> admissions, List<SetPass> passes, long reviewMillis, String reviewedUpTo) {

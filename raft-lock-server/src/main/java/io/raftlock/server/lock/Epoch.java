@@ -3,9 +3,9 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.SessionId;
 
 /**
- * What separates a restored cluster from those before it: the base of its tokens and ids, and the
- * grace period in which it opens no session. Both are 0 in a cluster that was never restored. Owned
- * by the state machine.
+ * Separates a restored cluster from its predecessors, by a base for tokens and ids and by the
+ * restore grace period, in which no session can be opened. Both are 0 in a cluster that was never
+ * restored. Owned by the state machine.
  */
 final class Epoch {
     private long base;
@@ -17,8 +17,8 @@ final class Epoch {
     }
 
     /**
-     * Returns the token that a reservation gets in a restored cluster. Nobody was given it and it
-     * is above all earlier ones, so the reservation's old token validates as stale.
+     * Returns the token that a reservation gets in a restored cluster. It was never issued and
+     * exceeds all earlier tokens, so the reservation's old token validates as stale.
      */
     static long tokenOfRestoredReservation(long base) {
         return base + 1;
@@ -51,7 +51,7 @@ final class Epoch {
         return isRestored() && token <= tokenOfRestoredReservation(base);
     }
 
-    /** Never lowers the base or shortens the grace period. */
+    /** Restarts the restore grace period. Never shortens it or lowers the base. */
     void restart(LogPosition at, long clockMillis, Command.RestartGrace restart) {
         base = Math.max(base, restart.tokenFloor() - at.value());
         graceEndMillis = Math.max(graceEndMillis, clockMillis + restart.graceMillis());

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The latches that may be evicted. The client that has most of them loses its oldest one, so that a
- * client that opens latches all the time does not push out those of others.
+ * Chooses the latch to evict: the oldest one of the client with the most evictable latches. A
+ * client that keeps opening latches thus does not displace those of other clients.
  */
 final class EvictionOrder {
     private record Share(int latches, String client) {}
@@ -21,18 +21,18 @@ final class EvictionOrder {
             new TreeSet<>(Comparator.comparingInt(Share::latches).thenComparing(Share::client));
 
     /**
-     * Adds or removes a latch. Does nothing if that has been done.
+     * Adds or removes a latch. Idempotent.
      *
-     * @param age lower for older latches
+     * @param sequence lower for older latches
      */
-    void set(LatchRecord latch, long age, boolean isEvictable) {
+    void set(LatchRecord latch, long sequence, boolean isEvictable) {
         String client = latch.client();
         TreeMap<Long, LockName> own = byClient.computeIfAbsent(client, any -> new TreeMap<>());
         shares.remove(new Share(own.size(), client));
         if (isEvictable) {
-            own.put(age, latch.name());
+            own.put(sequence, latch.name());
         } else {
-            own.remove(age);
+            own.remove(sequence);
         }
         if (own.isEmpty()) {
             byClient.remove(client);

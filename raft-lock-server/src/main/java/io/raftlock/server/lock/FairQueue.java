@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * The waiters of one lock, first come, first served in the order of the log.
+ * The FIFO queue of one lock's waiters, in log order.
  *
- * <p>Snapshots share queues: each snapshot ends a generation, and only a queue of the current one
- * may change. The methods that change a queue therefore return the one to go on with, which is a
- * copy if this queue is older.
+ * <p>Queues are shared with snapshots and copied on write. Each snapshot ends a generation, and
+ * only a queue of the current generation may be modified. Mutators therefore return the queue to
+ * use from then on, which is a copy if this one is older.
  */
 final class FairQueue {
     static final int MAX_WAITERS = 100_000;
@@ -24,12 +24,11 @@ final class FairQueue {
 
     private long lastPlace;
 
-    /** How many of the waiters wait for other locks too. */
+    /** The number of waiters that are lock sets. */
     private int sets;
 
     private record Place(Claim claim, long number) {}
 
-    /** Makes an empty queue. */
     FairQueue(long generation) {
         this.generation = generation;
         waiters = new LinkedHashMap<>();
@@ -43,7 +42,7 @@ final class FairQueue {
         sets = older.sets;
     }
 
-    private FairQueue in(long current) {
+    private FairQueue writableIn(long current) {
         return current == generation ? this : new FairQueue(current, this);
     }
 
@@ -59,7 +58,7 @@ final class FairQueue {
         return waiters.containsKey(owner);
     }
 
-    /** Whether one of the waiters waits for other locks too. */
+    /** Whether any waiter is a lock set. */
     boolean hasSets() {
         return sets > 0;
     }
@@ -71,7 +70,7 @@ final class FairQueue {
     /** Returns the queue with the claim at its end. */
     FairQueue add(Claim claim, long currentGeneration) {
         Invariant.check(!isFull(), "a queue is bounded");
-        FairQueue queue = in(currentGeneration);
+        FairQueue queue = writableIn(currentGeneration);
         queue.lastPlace++;
         Invariant.check(
                 queue.waiters.put(claim.owner(), new Place(claim, queue.lastPlace)) == null,
@@ -86,7 +85,7 @@ final class FairQueue {
 
     /** Returns the queue without the claim. */
     FairQueue remove(Claim claim, long currentGeneration) {
-        FairQueue queue = in(currentGeneration);
+        FairQueue queue = writableIn(currentGeneration);
         Place place = queue.waiters.remove(claim.owner());
         if (place == null) {
             throw new IllegalStateException("invariant broken: a waiter is in its queue");
@@ -108,14 +107,14 @@ final class FairQueue {
         return waiters.values().stream().limit(most).map(Place::claim).toList();
     }
 
-    /** Returns the waiters that ask for more than so many permits, which is at least 1. */
+    /** Returns the waiters that request more than {@code permits}, which must be at least 1. */
     List<Claim> above(int permits) {
         return large == null ? List.of() : large.above(permits);
     }
 
     /**
-     * Whether an untimed waiter ahead of the claim asks for more than so many permits, which is at
-     * least 1. All are ahead of a claim that does not wait yet.
+     * Whether an untimed waiter ahead of the claim requests more than {@code permits}, which must
+     * be at least 1. A claim that is not yet queued counts as last.
      */
     boolean hasUntimedAhead(Claim claim, int permits, WorkBudget.Search search) {
         Place own = waiters.get(claim.owner());

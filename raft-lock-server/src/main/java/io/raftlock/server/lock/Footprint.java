@@ -9,12 +9,12 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 
 /**
- * An upper estimate of the heap that the state takes, on a JVM with compressed references. It
- * follows from the state alone and decides nothing in it: the leader refuses new state by it.
+ * An upper estimate of the state's heap usage, on a JVM with compressed references. It is derived
+ * from the state and never affects how an entry is applied; the leader uses it to refuse new state.
  *
- * <p>Each size includes the entries in all indexes, with hash tables that have just grown. Left out
- * are users and quotas, which only administrators add, and the room that hash tables and lists keep
- * after they have shrunk. {@code FootprintTest} compares the estimate with the objects.
+ * <p>Each size includes the entries in all indexes, assuming hash tables that have just grown. It
+ * excludes users and quotas, which only administrators add, and the spare capacity of hash tables
+ * and lists that have shrunk. {@code FootprintTest} compares the estimate with the real objects.
  */
 final class Footprint {
     static final int RECALL_BYTES = 104;
@@ -63,8 +63,8 @@ final class Footprint {
         return bytes;
     }
 
-    void add(long more) {
-        bytes += more;
+    void add(long delta) {
+        bytes += delta;
     }
 
     /** Returns the size of a client's counts, and of its shares of the tables. */
@@ -119,7 +119,10 @@ final class Footprint {
                 + (takenUp == null ? 0 : ofHold(takenUp));
     }
 
-    /** A claim of one lock shares that lock's name, while a set has names of its own. */
+    /**
+     * Returns the size of a claim. A single-lock claim shares the lock's name, but a set has its
+     * own copies.
+     */
     private static long ofClaim(Claim claim) {
         LockRequest request = claim.lock();
         AcquireTerms terms = request.terms();
@@ -143,7 +146,10 @@ final class Footprint {
         return total;
     }
 
-    /** A reservation is counted as a hold. The key of a table can be another copy of the name. */
+    /**
+     * Returns the size of a stored entry, allowing for a second copy of its name as a table key.
+     * Reservations are counted as holds instead.
+     */
     static long ofStored(StoredEntry entry) {
         return entry.kind() == StoredEntry.Kind.RESERVATION
                 ? 0

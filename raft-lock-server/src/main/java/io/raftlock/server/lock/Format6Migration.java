@@ -3,7 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 
-/** Removes from the state what the rules before format 6 allowed, and its own rules do not. */
+/** Removes state that older formats allowed but format 6 does not. */
 final class Format6Migration {
     private Format6Migration() {}
 
@@ -18,14 +18,14 @@ final class Format6Migration {
                 latches.pinChanged(latch.name());
             }
         }
-        // A copy of the names, since refusals can free locks.
+        // Iterate over a copy of the names, since refusals can remove locks.
         for (LockName name : locks.sharedLocks()) {
             Lock lock = locks.get(name);
             if (lock.kind() == LockMode.Kind.SEMAPHORE) {
                 waits.refuseOversized(name);
                 claims.admitWaiters(at, name);
             } else if (lock.kind() == LockMode.Kind.LATCH && !latches.isOpen(name)) {
-                // It may have been evicted while somebody passed through it.
+                // The latch may have been evicted while it was held.
                 locks.resize(name, 0, false);
             }
         }

@@ -6,13 +6,13 @@ import io.raftlock.protocol.LockName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim that holds its lock, or a reservation, which keeps the lock from others.
+ * A hold: a granted claim, or a reservation that keeps the lock unavailable.
  *
  * @param token the fencing token: the position of the grant in the log
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
- * @param deadlineMillis from when the leader may end the hold, on the cluster clock; 0 for never
- * @param spare the newest that its client has got
- * @param handover of a reservation or a hold that took one up, since format 6; otherwise null
+ * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
+ * @param spare the spare tokens most recently issued to the client
+ * @param handover set since format 6 for a reservation or a hold that took one up; otherwise null
  */
 public record Grant(
         Claim claim,
@@ -22,26 +22,26 @@ public record Grant(
         SpareTokens spare,
         @Nullable Handover handover) {
 
-    /** Makes a hold that has not passed through a reservation. */
+    /** Creates a hold without a {@link Handover}. */
     public Grant(
             Claim claim, long token, long sinceMillis, long deadlineMillis, SpareTokens spare) {
         this(claim, token, sinceMillis, deadlineMillis, spare, null);
     }
 
-    /** Makes a hold that is not cached. */
+    /** Creates a hold that is not cached. */
     public Grant(Claim claim, long token, long sinceMillis, long deadlineMillis) {
         this(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE);
     }
 
-    /** Makes a hold of which is unknown when it began. */
+    /** Creates a hold whose start time is unknown. */
     public Grant(Claim claim, long token, long deadlineMillis) {
         this(claim, token, 0, deadlineMillis);
     }
 
     /**
-     * Makes a key of the Redis port.
+     * Creates a Redis key.
      *
-     * @param client that is charged for it
+     * @param client the client whose quota it counts against
      */
     static Grant key(
             LockName name,
@@ -69,17 +69,17 @@ public record Grant(
         return handover == null || handover.value() == null ? null : handover.client();
     }
 
-    /** Whether nobody has the lock, and it is kept from others. */
+    /** Whether this is a reservation: a hold without a session. */
     public boolean isReservation() {
         return claim.isReservation();
     }
 
-    /** Whether the lock stays with its client, which alone knows whether it is in use. */
+    /** Whether the client caches the lock. If so, only the client knows whether it is in use. */
     public boolean isCached() {
         return !spare.isEmpty() && !hasDeadline();
     }
 
-    /** Whether the owner that the cluster knows need not be the one that uses the lock. */
+    /** Whether the lock may be in use by an owner other than the one in the claim. */
     boolean hasUnknownUser() {
         return isCached() || claim.isProxy();
     }
@@ -101,7 +101,7 @@ public record Grant(
         return hasDeadline() && deadlineMillis <= clockMillis;
     }
 
-    /** Returns until when the lock stays taken at least, or 0. */
+    /** Returns the end of the minimum hold, or 0 if there is none. */
     long minEndMillis() {
         long minHoldMillis = claim.lock().terms().minHoldMillis();
         return Math.max(
@@ -121,7 +121,7 @@ public record Grant(
         return minEndMillis() > clockMillis ? reserved(minEndMillis(), 0, client) : null;
     }
 
-    /** Returns the same hold with another end. */
+    /** Returns a copy with the given deadline. */
     Grant until(long endMillis) {
         return new Grant(claim, token, sinceMillis, endMillis, spare, handover);
     }
@@ -129,7 +129,7 @@ public record Grant(
     /**
      * Returns the reservation that follows this hold.
      *
-     * @param client that is charged for it; null before format 6, which has no handovers
+     * @param client the client to charge; null before format 6, which has no handovers
      */
     Grant reserved(long untilMillis, long secret, @Nullable String client) {
         return new Grant(
@@ -141,7 +141,10 @@ public record Grant(
                 client == null ? null : new Handover(client, minEndMillis(), null));
     }
 
-    /** Returns this reservation without its secret or value, and with that end at the latest. */
+    /**
+     * Returns a copy of this reservation that has no secret or value, and ends no later than the
+     * given time.
+     */
     Grant revoked(long latestMillis) {
         return new Grant(
                 Claim.reservation(claim.lock(), 0),
@@ -154,7 +157,7 @@ public record Grant(
                         : new Handover(handover.client(), handover.minEndMillis(), null));
     }
 
-    /** Returns this hold as the one that replaces the reservation. */
+    /** Returns a copy of this hold that records the reservation it takes up. */
     Grant takingUp(Grant reservation) {
         return new Grant(
                 claim,
@@ -173,7 +176,7 @@ public record Grant(
         return handover == null ? null : handover.takenUp();
     }
 
-    /** Returns this reservation as lists show it. */
+    /** Returns this reservation as a stored entry. */
     StoredEntry toEntry() {
         return new StoredEntry(
                 claim.name(),

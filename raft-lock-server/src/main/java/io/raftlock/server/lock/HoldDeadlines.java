@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /** The holds that end at a deadline, the earliest first. */
 final class HoldDeadlines {
-    /** Holds that were granted together have the same token. */
+    /** The deadline of one hold. The token is not unique: holds granted together share it. */
     private record Deadline(long atMillis, long token, Claim claim) {
         LockName name() {
             return claim.name();

@@ -8,57 +8,58 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finds the holds of one shared lock by token and by deadline. It belongs to the current version of
- * the lock alone: snapshots never read it, so it changes in place.
+ * Indexes the holds of one shared lock by token and by deadline. Only the current version of the
+ * lock uses it, never a snapshot, so it is modified in place.
  */
 final class HoldIndex {
     /**
-     * A hold with its place among the holds of its lock.
+     * A hold with its position in the lock's grant order.
      *
-     * @param age lower for holds that were granted earlier
+     * @param sequence lower for holds that were granted earlier
      */
-    record Aged(Grant hold, long age) {
-        /** Returns the deadline; the highest number if there is none. */
+    record Sequenced(Grant hold, long sequence) {
+        /** Returns the deadline, or {@link Long#MAX_VALUE} if there is none. */
         private long endMillis() {
             return hold.hasDeadline() ? hold.deadlineMillis() : Long.MAX_VALUE;
         }
     }
 
-    private static final Comparator<Aged> BY_DEADLINE =
+    private static final Comparator<Sequenced> BY_DEADLINE =
             (one, other) -> {
                 int byEnd = Long.compare(one.endMillis(), other.endMillis());
-                return byEnd == 0 ? Long.compare(one.age, other.age) : byEnd;
+                return byEnd == 0 ? Long.compare(one.sequence, other.sequence) : byEnd;
             };
 
-    private static final Comparator<Aged> BY_TOKEN =
+    private static final Comparator<Sequenced> BY_TOKEN =
             (one, other) -> {
                 int byToken = Long.compare(one.hold.token(), other.hold.token());
                 return byToken == 0 ? BY_DEADLINE.compare(one, other) : byToken;
             };
 
-    private final TreeSet<Aged> byToken = new TreeSet<>(BY_TOKEN);
-    private final TreeSet<Aged> byDeadline = new TreeSet<>(BY_DEADLINE);
-    private long lastAge;
+    private final TreeSet<Sequenced> byToken = new TreeSet<>(BY_TOKEN);
+    private final TreeSet<Sequenced> byDeadline = new TreeSet<>(BY_DEADLINE);
+    private long lastSequence;
 
-    /** Adds a hold, as the youngest or in the place of the one that it replaces. */
-    Aged add(Grant hold, @Nullable Aged replaced) {
+    /** Adds a hold as the newest, or at the position of the one that it replaces. */
+    Sequenced add(Grant hold, @Nullable Sequenced replaced) {
         if (replaced == null) {
-            lastAge++;
+            lastSequence++;
         } else {
             remove(replaced);
         }
-        Aged aged = new Aged(hold, replaced == null ? lastAge : replaced.age());
-        byToken.add(aged);
+        Sequenced sequenced =
+                new Sequenced(hold, replaced == null ? lastSequence : replaced.sequence());
+        byToken.add(sequenced);
         if (hold.hasDeadline()) {
-            byDeadline.add(aged);
+            byDeadline.add(sequenced);
         }
-        return aged;
+        return sequenced;
     }
 
-    void remove(Aged aged) {
-        byToken.remove(aged);
-        if (aged.hold().hasDeadline()) {
-            byDeadline.remove(aged);
+    void remove(Sequenced sequenced) {
+        byToken.remove(sequenced);
+        if (sequenced.hold().hasDeadline()) {
+            byDeadline.remove(sequenced);
         }
     }
 
@@ -68,17 +69,17 @@ final class HoldIndex {
     }
 
     /**
-     * Returns holds with this token that end by that time, the oldest first.
+     * Returns holds with this token that end by that time, oldest first.
      *
-     * @param most how many; those that end first are chosen
+     * @param most the maximum number of holds; those that end first are chosen
      */
     List<Grant> withToken(long token, long endMillis, int most) {
         if (byToken.isEmpty()) {
             return List.of();
         }
         Grant probe = new Grant(byToken.first().hold().claim(), token, Long.MIN_VALUE);
-        List<Aged> found = new ArrayList<>();
-        for (Aged next : byToken.tailSet(new Aged(probe, 0), true)) {
+        List<Sequenced> found = new ArrayList<>();
+        for (Sequenced next : byToken.tailSet(new Sequenced(probe, 0), true)) {
             if (found.size() == most
                     || next.hold().token() != token
                     || next.endMillis() > endMillis) {
@@ -86,7 +87,7 @@ final class HoldIndex {
             }
             found.add(next);
         }
-        found.sort(Comparator.comparingLong(Aged::age));
-        return found.stream().map(Aged::hold).toList();
+        found.sort(Comparator.comparingLong(Sequenced::sequence));
+        return found.stream().map(Sequenced::hold).toList();
     }
 }

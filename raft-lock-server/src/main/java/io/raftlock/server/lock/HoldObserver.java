@@ -4,7 +4,7 @@ import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockName;
 
 /**
- * Is told what becomes of holds while an entry is applied. It has no influence on the state, and
+ * Receives events about holds while an entry is applied. An observer cannot affect the state, and
  * must not block. Latches are not reported.
  */
 public interface HoldObserver {
@@ -12,16 +12,16 @@ public interface HoldObserver {
 
     default void granted(LockName name) {}
 
-    /** A try found the lock taken, or a wait was given up. */
+    /** Called when a non-waiting acquire finds the lock held, or a wait is abandoned. */
     default void failed(LockName name) {}
 
-    /** Called for each lock of the hold. */
+    /** Called when a hold ends, once for each of its locks. */
     default void ended(HoldRecord hold) {}
 
     default void clockAnnounced(Command.AnnounceClock clock) {}
 
     /**
-     * The entry has been applied.
+     * Called after an entry has been applied.
      *
      * @param previous the {@linkplain HoldReports#position position} of the state before it
      */

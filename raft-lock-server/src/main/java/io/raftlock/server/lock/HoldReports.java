@@ -16,11 +16,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Describes holds for the history. Nothing here is replicated state or decides anything. Owned by
- * the state machine.
+ * Reports holds to the history. Nothing here is replicated or affects an outcome. Owned by the
+ * state machine.
  */
 public final class HoldReports {
-    /** Forced releases whose holds have not ended yet. Beyond this, the oldest holds' are lost. */
+    /**
+     * The maximum number of pending forced releases to track. Those of the oldest holds are dropped
+     * first.
+     */
     private static final int MAX_FORCED = 1_024;
 
     private final Sessions sessions;
@@ -38,7 +41,7 @@ public final class HoldReports {
     private long clockMillis;
     private int ordinal;
 
-    /** Who sent the current command, if the log says so. */
+    /** The sender of the current command, if the log records one. */
     private @Nullable Operator operator;
 
     /** The user that the current command removes, which {@link Access} no longer knows. */
@@ -68,7 +71,7 @@ public final class HoldReports {
         return position;
     }
 
-    /** Describes at most that many current holds of the lock, the oldest first. */
+    /** Describes up to {@code most} current holds of the lock, oldest first. */
     public List<HoldRecord> holdsOf(LockName name, int most) {
         Lock lock = locks.find(name);
         return lock == null || lock.kind() == LockMode.Kind.LATCH
@@ -78,7 +81,7 @@ public final class HoldReports {
                         .toList();
     }
 
-    /** Returns the number of waiters of at most that many locks, those awaited longest first. */
+    /** Returns the queue lengths of up to {@code most} locks, oldest queue first. */
     public Map<LockName, Integer> queueLengths(int most) {
         Map<LockName, Integer> lengths = new LinkedHashMap<>();
         locks.totals().queues().awaited().stream()
@@ -129,7 +132,10 @@ public final class HoldReports {
         }
     }
 
-    /** The hold ends after a grace period, by another command. */
+    /**
+     * Remembers who forced a release, since another command ends the hold after the revocation
+     * grace period.
+     */
     void forcing(Grant hold, String reason) {
         forced.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
         if (forced.size() > MAX_FORCED) {
@@ -137,7 +143,7 @@ public final class HoldReports {
         }
     }
 
-    /** To be called while the hold's session still has it. */
+    /** Reports the end of a hold. Must be called before the hold is removed from its session. */
     void ended(Grant hold, Outcome cause) {
         Claim claim = hold.claim();
         Operator earlier = forced.isEmpty() ? null : forced.remove(hold);
@@ -173,7 +179,7 @@ public final class HoldReports {
                 && sessions.get(claim.session()).recalls().forced(claim.number()) != null;
     }
 
-    /** Like a recall, the missing value is also known to a node that has loaded a snapshot. */
+    /** Recognizes a revoked key by its missing value, which, like a recall, survives a snapshot. */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();
         return handover != null
@@ -188,7 +194,7 @@ public final class HoldReports {
         ClientMetadata client;
         User user;
         if (hold.isReservation()) {
-            // Only the name that quotas go by is kept: the user's, if there is one.
+            // A reservation keeps only the quota name, which is the user name if there is one.
             client = new ClientMetadata(hold.toEntry().client(), "", 0);
             user = access.find(client.name());
         } else {

@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.TreeSet;
 
 /**
- * Answers whether an owner within a session holds anything. Owned by the state machine.
+ * Tracks whether an owner within a session holds any lock. Owned by the state machine.
  *
- * <p>Only waits ask, while every grant and release would pay for an index. So a few holds are
- * scanned, and the index exists only while the session has many.
+ * <p>Only waits need this, whereas every grant and release would pay for an index. The holds are
+ * therefore scanned, and indexed only while the session has many.
  */
 final class HoldsByOwner {
-    private static final int MOST_SCANNED = 128;
+    private static final int MAX_SCANNED = 128;
     private static final Comparator<Claim> ORDER =
             (one, other) -> {
                 int byOwner = Long.compare(one.lock().owner(), other.lock().owner());
@@ -24,6 +24,8 @@ final class HoldsByOwner {
     private @Nullable TreeSet<Claim> index;
 
     /**
+     * Wraps the holds of a session, which must report each change after making it.
+     *
      * @param holds of the session, which reports each change after it has made it
      */
     HoldsByOwner(Collection<Claim> holds) {
@@ -33,14 +35,14 @@ final class HoldsByOwner {
     void added(Claim hold) {
         if (index != null) {
             index.add(hold);
-        } else if (holds.size() > MOST_SCANNED) {
+        } else if (holds.size() > MAX_SCANNED) {
             index = new TreeSet<>(ORDER);
             index.addAll(holds);
         }
     }
 
     void removed(Claim hold) {
-        if (holds.size() <= MOST_SCANNED / 2) {
+        if (holds.size() <= MAX_SCANNED / 2) {
             index = null;
         } else if (index != null) {
             index.remove(hold);

@@ -5,7 +5,7 @@ public final class Invariant {
     private Invariant() {}
 
     /**
-     * Does nothing if the condition holds.
+     * Checks that a condition holds.
      *
      * @throws IllegalStateException if it does not
      */

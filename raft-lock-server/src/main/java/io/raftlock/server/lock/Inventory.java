@@ -20,11 +20,11 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Locks and sessions as people are shown them. Each call looks at a bounded number, since no entry
- * is applied meanwhile.
+ * Lists locks and sessions for operators. Each call visits a bounded number of them, because no
+ * entry can be applied while it runs.
  */
 public final class Inventory {
-    /** How many locks or sessions one call looks at. */
+    /** The maximum number of locks or sessions that one call visits. */
     static final int MAX_VISITED = 1_024;
 
     private final Sessions sessions;
@@ -48,7 +48,7 @@ public final class Inventory {
     }
 
     /**
-     * Returns an inventory whose waiters say since when they wait, which the state does not know.
+     * Returns an inventory that also reports when each wait began, which the state does not record.
      *
      * @param sinceMillis returns a time on the cluster clock, or 0 if it is unknown
      */
@@ -61,13 +61,15 @@ public final class Inventory {
         return locks.copyAfter(sequence, next);
     }
 
-    /** Returns null if the session is not open. */
+    /** Returns the session's client, or null if the session is not open. */
     @Nullable ClientMetadata clientOf(SessionId id) {
         Session session = sessions.find(id);
         return session == null ? null : session.metadata();
     }
 
-    /** Returns a lock as it is now, or empty if it has left its place in the order of locks. */
+    /**
+     * Returns the current summary of a lock, or empty if it has since been removed or re-created.
+     */
     Optional<LockSummary> current(Lock earlier) {
         Lock lock = locks.find(earlier.name());
         if (lock == null || lock.sequence() != earlier.sequence()) {
@@ -77,17 +79,17 @@ public final class Inventory {
         return Optional.of(row(lock, hold == null ? List.of() : List.of(party(hold))));
     }
 
-    /** Returns a lock as lists show it: with its oldest holder, and without its waiters. */
+    /** Returns the summary for a listing, with the oldest holder and no waiters. */
     static LockSummary row(Lock lock, List<LockParty> holder) {
         return new LockSummary(
                 lock.name(), lock.kind(), holder, lock.holdCount(), List.of(), lock.waiterCount());
     }
 
     /**
-     * Offers locks that have waiters, the longest queue first, until the page takes no more.
+     * Offers the locks that have waiters to the page until it is full, longest queue first.
      *
-     * @param parties how many holders of each, and how many waiters
-     * @return whether these were all
+     * @param parties the maximum number of holders, and of waiters, to include per lock
+     * @return whether the listing is complete
      */
     public boolean awaited(Predicate<LockName> isWanted, int parties, Predicate<LockSummary> page) {
         Collection<LockName> awaited = locks.totals().queues().awaited();
@@ -104,10 +106,10 @@ public final class Inventory {
     }
 
     /**
-     * Offers a lock for each wait and hold of a session, with that party alone, until the page
-     * takes no more.
+     * Offers a summary for each wait and hold of a session until the page is full. Each summary
+     * includes only that wait or hold.
      *
-     * @return whether these were all
+     * @return whether the listing is complete
      */
     public boolean locksOf(
             SessionId id, Predicate<LockName> isWanted, Predicate<LockSummary> page) {
@@ -151,11 +153,11 @@ public final class Inventory {
     }
 
     /**
-     * Offers latches, resized semaphores and reservations in the order of their names, until the
-     * page takes no more. The next call repeats the entries of a name that it took only in part.
+     * Offers latches, resized semaphores and reservations in name order until the page is full. If
+     * only some entries of a name fit, the next call repeats all of them.
      *
-     * @param afterName what the call before has returned, or an empty text
-     * @return where to go on, or empty at the end
+     * @param afterName the cursor from the previous call, or an empty string
+     * @return the next cursor, or empty at the end
      */
     public Optional<String> stored(String afterName, Predicate<StoredEntry> page) {
         String last = afterName;
@@ -174,7 +176,7 @@ public final class Inventory {
         return locks.totals().stored().count(kind);
     }
 
-    /** Returns how many permits a lock has that is in use. */
+    /** Returns the total number of permits of a lock, which must be in use. */
     public int permits(LockName name) {
         return locks.get(name).limit();
     }
@@ -214,11 +216,12 @@ public final class Inventory {
     }
 
     /**
-     * Offers the next sessions, the oldest first, until the page takes no more.
+     * Offers the next sessions until the page is full, oldest first.
      *
-     * @param after what the call before has returned, or 0
-     * @param silentMillis which the state does not know
-     * @return where to go on, or empty at the end
+     * @param after the cursor from the previous call, or 0
+     * @param silentMillis returns how long a session has been silent, which the state does not
+     *     record
+     * @return the next cursor, or empty at the end
      */
     public OptionalLong sessions(
             long after, Function<SessionId, Long> silentMillis, Predicate<SessionSummary> page) {

@@ -21,8 +21,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Carries out the transactions of the Redis port. A key is a reservation with a value, so it
- * expires, is counted and is listed like any other. Owned by the state machine.
+ * Applies the transactions of the Redis port. A key is a reservation with a value, so it expires,
+ * is counted and is listed like any other. Owned by the state machine.
  */
 final class KeyCommands {
     private final Locks locks;
@@ -42,7 +42,7 @@ final class KeyCommands {
         return limits;
     }
 
-    /** Keys that have more time left than the new limit keep it. */
+    /** Sets the limits. Existing keys keep their expiry, even if it exceeds the new maximum. */
     Outcome setLimits(KeyLimits next) {
         if (!RequestBounds.isDuration(next.maxTtlMillis())
                 || !RequestBounds.isDuration(next.graceMillis())) {
@@ -58,9 +58,9 @@ final class KeyCommands {
     }
 
     /**
-     * Makes all changes whose guards agree, or none.
+     * Atomically applies all changes whose guards are satisfied.
      *
-     * @param passed free locks that it may take although sets wait for them
+     * @param passed the free locks whose waiting sets the transaction may bypass
      */
     Outcome transact(
             LogPosition at, Session session, KeyTransaction transaction, List<LockName> passed) {
@@ -71,26 +71,26 @@ final class KeyCommands {
         for (KeyTransaction.Step step : transaction.steps()) {
             Change change = step.change();
             LockName name = names.get(change.key());
-            // Whatever the guard says, so that a wrong expiry shows at the first attempt.
-            Outcome objection = objectionToExpiry(change.action(), change.millis());
-            if (objection == null && step.guard().admits(trueTests)) {
-                objection = objectionTo(session, name, change, changes, passed);
+            // Checked regardless of the guard, so that a bad expiry fails on the first attempt.
+            Outcome refusal = refusalForExpiry(change.action(), change.millis());
+            if (refusal == null && step.guard().admits(trueTests)) {
+                refusal = refusalFor(session, name, change, changes, passed);
                 changes.add(change);
                 if (change.action() == Action.TAKE) {
                     taken.add(name);
                 }
             }
-            if (objection != null) {
-                return objection;
+            if (refusal != null) {
+                return refusal;
             }
         }
-        Outcome overQuota = taken.isEmpty() ? null : quotas.objectionToLocks(session, taken);
+        Outcome overQuota = taken.isEmpty() ? null : quotas.refusalForLocks(session, taken);
         if (overQuota != null) {
             return overQuota;
         }
         List<@Nullable Grant> before = new ArrayList<>(names.size());
         names.forEach(name -> before.add(keyOf(name)));
-        changes.forEach(change -> make(at, session, names.get(change.key()), change));
+        changes.forEach(change -> applyChange(at, session, names.get(change.key()), change));
         if (rules.tracksLongestExpiry()) {
             changes.forEach(change -> noteExpiry(keyOf(names.get(change.key()))));
         }
@@ -102,8 +102,8 @@ final class KeyCommands {
     }
 
     /**
-     * Returns the result of a transaction that would be accepted and change nothing, or null. A TTL
-     * needs the clock of an entry, so it rules this out too.
+     * Returns the result of a transaction that would succeed without changing anything, or else
+     * null. Also returns null if it tests a TTL, which requires the stamp of an entry.
      */
     @Nullable KeyResult dryRun(KeyTransaction transaction) {
         for (KeyTransaction.Test test : transaction.tests()) {
@@ -114,7 +114,7 @@ final class KeyCommands {
         long trueTests = trueTests(transaction, List.of());
         for (KeyTransaction.Step step : transaction.steps()) {
             if (step.guard().admits(trueTests)
-                    || objectionToExpiry(step.change().action(), step.change().millis()) != null) {
+                    || refusalForExpiry(step.change().action(), step.change().millis()) != null) {
                 return null;
             }
         }
@@ -155,7 +155,7 @@ final class KeyCommands {
     private @Nullable Grant holdOf(LockName name) {
         Lock lock = locks.find(name);
         Grant hold = lock == null ? null : lock.oldestGrant();
-        // An entry that has no room for more changes leaves an expired hold in place.
+        // An expired hold stays in place if the entry has used up its budget.
         return hold == null || hold.isExpired(claims.clockMillis()) ? null : hold;
     }
 
@@ -172,7 +172,7 @@ final class KeyCommands {
         return key.hasDeadline() ? key.deadlineMillis() - claims.clockMillis() : NO_EXPIRY;
     }
 
-    private @Nullable Outcome objectionToExpiry(Action action, long millis) {
+    private @Nullable Outcome refusalForExpiry(Action action, long millis) {
         if (millis == NO_EXPIRY && action != Action.DELETE && action != Action.PROLONG) {
             return limits.allowsNoExpiry()
                     ? null
@@ -192,7 +192,7 @@ final class KeyCommands {
                                 + " ms: use a shorter one and extend it, or raise redis.max-ttl");
     }
 
-    private @Nullable Outcome objectionTo(
+    private @Nullable Outcome refusalFor(
             Session session,
             LockName name,
             Change change,
@@ -214,7 +214,7 @@ final class KeyCommands {
             case PROLONG ->
                     key == null || !key.hasDeadline()
                             ? notHolder
-                            : objectionToExpiry(Action.EXPIRE, ttlMillis(key) + change.millis());
+                            : refusalForExpiry(Action.EXPIRE, ttlMillis(key) + change.millis());
             case ADOPT -> mayAdopt(session, holdOf(name)) ? null : notHolder;
         };
     }
@@ -228,7 +228,7 @@ final class KeyCommands {
                 && session.recalls().forced(hold.claim().number()) == null;
     }
 
-    private void make(LogPosition at, Session session, LockName name, Change change) {
+    private void applyChange(LogPosition at, Session session, LockName name, Change change) {
         long endMillis = change.millis() == NO_EXPIRY ? 0 : claims.clockMillis() + change.millis();
         String client = session.usage().name();
         switch (change.action()) {
@@ -264,7 +264,7 @@ final class KeyCommands {
             return key.until(endMillis);
         }
         claims.reports().ended(key, HoldRecord.Outcome.REPLACED);
-        // It stays with the quota that has admitted it.
+        // The key stays charged to the client that created it.
         return newKey(at, key.claim().name(), key.toEntry().client(), value, endMillis);
     }
 

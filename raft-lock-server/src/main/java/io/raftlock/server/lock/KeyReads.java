@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Answers for the Redis port that need no log entry. The times given here are those of the running
- * cluster clock, which is ahead of the state's. To be read like the rest of the state.
+ * Serves the Redis port's reads that need no log entry. Time arguments come from the running
+ * cluster clock, which is ahead of the last applied stamp. Use only during a read of the state.
  */
 public final class KeyReads {
     private final Sessions sessions;
@@ -55,7 +55,10 @@ public final class KeyReads {
         return mayUse(request.session(), transaction.keys()) ? keys.dryRun(transaction) : null;
     }
 
-    /** A request would end an expired hold, recall a cached one, and might pass a waiting set. */
+    /**
+     * Whether a request for this name has no side effects. It would end an expired hold, recall a
+     * cached one, and might bypass a waiting set.
+     */
     private boolean isSettled(LockName name, long nowMillis) {
         Lock lock = locks.find(name);
         if (lock == null) {

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The waiters of one lock that ask for more than one permit, by that number. It belongs to the
- * current version of the queue alone: snapshots never read it, so it changes in place.
+ * Indexes the waiters of one lock that request several permits, by permit count. Only the current
+ * version of the queue uses it, never a snapshot, so it is modified in place.
  */
 final class LargeRequests {
     /**
+     * The sort key of a waiter.
+     *
      * @param place lower for waiters that came earlier
      */
     private record Key(int permits, boolean isTimed, long place) {
@@ -22,7 +24,9 @@ final class LargeRequests {
             return new Key(claim.permits(), !claim.isUntimed(), place);
         }
 
-        /** Returns a key between those for so many permits and those for more. */
+        /**
+         * Returns a key that sorts after all requests for {@code permits}, and before larger ones.
+         */
         static Key above(int permits) {
             return new Key(permits, true, Long.MAX_VALUE);
         }
@@ -38,12 +42,12 @@ final class LargeRequests {
         waiters.remove(Key.of(claim, place));
     }
 
-    /** Returns the waiters that ask for more than so many permits. */
+    /** Returns the waiters that request more than {@code permits}. */
     List<Claim> above(int permits) {
         return List.copyOf(waiters.tailMap(Key.above(permits)).values());
     }
 
-    /** Whether an untimed waiter before that place asks for more than so many permits. */
+    /** Whether an untimed waiter ahead of {@code place} requests more than {@code permits}. */
     boolean hasUntimedAbove(int permits, long place, WorkBudget.Search search) {
         Key next = waiters.higherKey(Key.above(permits));
         while (next != null && search.step()) {

@@ -5,15 +5,15 @@ import io.raftlock.protocol.LockName;
 /**
  * A latch at one position of the log.
  *
- * @param count from which it is counted down
- * @param remaining until it opens; 0 if it is open
- * @param client that first counted it down; empty if that was before format 6
+ * @param count the initial count
+ * @param remaining the current count; 0 if the latch is open
+ * @param client the client that first counted it down; empty if that was before format 6
  * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
  */
 public record LatchRecord(
         LockName name, int count, int remaining, String client, long deadlineMillis) {
 
-    /** Makes a latch as the formats before 6 have it. */
+    /** Creates a latch without a client or deadline, as before format 6. */
     public LatchRecord(LockName name, int count, int remaining) {
         this(name, count, remaining, "", 0);
     }

@@ -9,21 +9,23 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The latches that have been counted down, the oldest first. They belong to no session, and open
- * ones are kept so that those who come late do not wait.
+ * The latches that have been counted down, oldest first. They belong to no session, and open ones
+ * are kept so that late arrivals do not wait.
  */
 final class Latches {
-    private record Aged(LatchRecord latch, long age) {}
+    private record Sequenced(LatchRecord latch, long sequence) {}
 
-    private final LinkedHashMap<LockName, Aged> byName = new LinkedHashMap<>();
+    private final LinkedHashMap<LockName, Sequenced> byName = new LinkedHashMap<>();
     private final EvictionOrder evictable = new EvictionOrder();
     private final int capacity;
     private final TableShares closed;
     private final StoredIndex index;
     private final Predicate<LockName> isPinned;
-    private long lastAge;
+    private long lastSequence;
 
     /**
+     * Creates an empty table.
+     *
      * @param isPinned whether an open latch must not be evicted; see {@link #pinChanged}
      */
     Latches(int capacity, StoredIndex index, Predicate<LockName> isPinned) {
@@ -38,7 +40,7 @@ final class Latches {
     }
 
     @Nullable LatchRecord find(LockName name) {
-        Aged kept = byName.get(name);
+        Sequenced kept = byName.get(name);
         return kept == null ? null : kept.latch();
     }
 
@@ -66,43 +68,45 @@ final class Latches {
         return evicted != null;
     }
 
-    /** Adds a latch as the youngest, or replaces one in its place. */
+    /** Adds a latch as the newest, or replaces one in its place. */
     void put(LatchRecord latch) {
-        Aged before = byName.get(latch.name());
+        Sequenced before = byName.get(latch.name());
         if (before == null) {
-            lastAge++;
+            lastSequence++;
         } else {
             unindex(before);
         }
-        byName.put(latch.name(), new Aged(latch, before == null ? lastAge : before.age()));
+        byName.put(
+                latch.name(),
+                new Sequenced(latch, before == null ? lastSequence : before.sequence()));
         index.add(latch.toEntry());
         closed.add(latch.client(), latch.isOpen() ? 0 : 1);
         pinChanged(latch.name());
     }
 
     void remove(LockName name) {
-        Aged removed = byName.remove(name);
+        Sequenced removed = byName.remove(name);
         if (removed != null) {
             unindex(removed);
         }
     }
 
-    private void unindex(Aged kept) {
+    private void unindex(Sequenced kept) {
         LatchRecord latch = kept.latch();
         index.remove(latch.toEntry());
         closed.add(latch.client(), latch.isOpen() ? 0 : -1);
-        evictable.set(latch, kept.age(), false);
+        evictable.set(latch, kept.sequence(), false);
     }
 
-    /** To be called whenever a latch may have become pinned or unpinned. */
+    /** Must be called whenever a latch may have become pinned or unpinned. */
     void pinChanged(LockName name) {
-        Aged kept = byName.get(name);
+        Sequenced kept = byName.get(name);
         if (kept != null && kept.latch().isOpen()) {
-            evictable.set(kept.latch(), kept.age(), !isPinned.test(name));
+            evictable.set(kept.latch(), kept.sequence(), !isPinned.test(name));
         }
     }
 
     List<LatchRecord> snapshot() {
-        return byName.values().stream().map(Aged::latch).toList();
+        return byName.values().stream().map(Sequenced::latch).toList();
     }
 }

@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The search for deadlocks of the formats before 6, which {@link Deadlocks} has replaced. It walks
- * queues, and so gives up beside crowds. What it decides must never change: see {@link Rules}.
+ * The deadlock search used before format 6, since replaced by {@link Deadlocks}. It walks queues,
+ * and therefore gives up when they are long. Its decisions must never change: see {@link Rules}.
  */
 final class LegacyDeadlocks {
-    /** How many holds and waits are looked at. A larger deadlock is not found. */
+    /** The maximum number of holds and waits to visit. Larger deadlocks go undetected. */
     private static final int MAX_STEPS = 10_000;
 
     private final Locks locks;
@@ -29,7 +29,7 @@ final class LegacyDeadlocks {
     private int steps;
 
     /** The wait that is being checked. */
-    private @Nullable Claim asking;
+    private @Nullable Claim requester;
 
     LegacyDeadlocks(Locks locks, BlockedOwners blocked) {
         this.blocked = blocked;
@@ -37,24 +37,24 @@ final class LegacyDeadlocks {
     }
 
     /**
-     * Returns a cycle of waits that the claim would close, from the claim on, or an empty list if
-     * its locks can become free.
+     * Returns a cycle of waits that the claim would close, starting at the claim, or an empty list
+     * if its locks can become free.
      */
     List<Link> closedBy(Claim claim) {
         steps = 0;
-        asking = claim;
+        requester = claim;
         LinkedHashMap<Owner, Claim> stuck = new LinkedHashMap<>();
         stuck.put(claim.owner(), claim);
-        ArrayDeque<Claim> open = new ArrayDeque<>(List.of(claim));
+        ArrayDeque<Claim> frontier = new ArrayDeque<>(List.of(claim));
         boolean isCycle = false;
-        while (!open.isEmpty()) {
-            for (Link link : blockers(open.remove())) {
+        while (!frontier.isEmpty()) {
+            for (Link link : blockers(frontier.remove())) {
                 Owner owner = link.by().owner();
                 isCycle |= owner.equals(claim.owner());
                 Claim wait = stuck.containsKey(owner) ? null : blocked.waitOf(owner);
                 if (wait != null) {
                     stuck.put(owner, wait);
-                    open.add(wait);
+                    frontier.add(wait);
                 }
             }
         }
@@ -70,7 +70,7 @@ final class LegacyDeadlocks {
                 : List.of();
     }
 
-    /** Returns who must do something before the claim can have its locks. */
+    /** Returns the holders and earlier waiters that block the claim. */
     private List<Link> blockers(Claim claim) {
         List<Link> blockers = new ArrayList<>();
         for (LockName name : claim.names()) {
@@ -112,7 +112,7 @@ final class LegacyDeadlocks {
         return true;
     }
 
-    /** Returns the holds that end only by their owners. */
+    /** Returns the holds that last until their owners release them. */
     private List<Grant> holds(Lock lock) {
         steps += lock.holdCount();
         return steps > MAX_STEPS
@@ -123,13 +123,16 @@ final class LegacyDeadlocks {
                         .toList();
     }
 
-    /** Returns the hold as that of the owner who uses it, or nothing if a recall can end it. */
+    /**
+     * Attributes the hold to the owner that is using it. Returns nothing if a recall can end it.
+     */
     private Stream<Grant> asUsed(Grant hold) {
         if (!hold.isCached()) {
             return Stream.of(hold);
         }
         Claim cached = hold.claim();
-        Claim user = asking != null && asking.uses(cached) ? asking : blocked.userOf(cached);
+        Claim user =
+                requester != null && requester.uses(cached) ? requester : blocked.userOf(cached);
         if (user == null) {
             return Stream.empty();
         }
@@ -139,8 +142,8 @@ final class LegacyDeadlocks {
     }
 
     /**
-     * Returns the claims ahead in the queue that may never be granted. Waiters for a mutex alone
-     * wait for the same holder, which is a blocker already.
+     * Returns the claims ahead in the queue that may never be granted. Waiters for a single mutex
+     * can be skipped, because they wait for a holder that is already a blocker.
      */
     private List<Claim> ahead(Claim claim, Lock lock) {
         if ((lock.kind() == LockMode.Kind.MUTEX && !lock.isAwaitedBySets())
@@ -163,7 +166,7 @@ final class LegacyDeadlocks {
         return ahead;
     }
 
-    /** Returns the shortest way back to the claim's owner through those that are stuck. */
+    /** Returns the shortest path through stuck owners back to the claim's owner. */
     private List<Link> cycle(Claim claim, Map<Owner, Claim> stuck) {
         record Path(@Nullable Path before, Link link) {
             List<Link> links() {
@@ -174,17 +177,17 @@ final class LegacyDeadlocks {
         }
 
         Set<Owner> seen = new LinkedHashSet<>();
-        ArrayDeque<Path> open = new ArrayDeque<>();
-        blockers(claim).forEach(link -> open.add(new Path(null, link)));
-        while (!open.isEmpty()) {
-            Path path = open.remove();
+        ArrayDeque<Path> frontier = new ArrayDeque<>();
+        blockers(claim).forEach(link -> frontier.add(new Path(null, link)));
+        while (!frontier.isEmpty()) {
+            Path path = frontier.remove();
             Owner owner = path.link().by().owner();
             if (owner.equals(claim.owner())) {
                 return path.links();
             }
             Claim wait = stuck.get(owner);
             if (wait != null && seen.add(owner)) {
-                blockers(wait).forEach(link -> open.add(new Path(path, link)));
+                blockers(wait).forEach(link -> frontier.add(new Path(path, link)));
             }
         }
         return List.of();

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/** The rules for passing a set in format 6, kept so that old logs replay unchanged. */
+/** The rules for bypassing a set in format 6, kept so that old logs replay unchanged. */
 final class LegacySetPasses {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 3_600_000;
@@ -24,7 +24,9 @@ final class LegacySetPasses {
     private final LongConsumer reviewBy;
 
     /**
-     * @param reviewBy is given the time on the cluster clock at which a pause ends
+     * Creates the rules for one state machine.
+     *
+     * @param reviewBy receives the cluster time at which a pause ends
      */
     LegacySetPasses(
             Locks locks,
@@ -58,8 +60,7 @@ final class LegacySetPasses {
         List<SetPass> counted = new ArrayList<>();
         for (Claim set : sets) {
             SetPass pass = afterPass(set, claim, claims.tokenAt(at), claims.clockMillis());
-            // An owner that is blocked for good cannot let go, so refusing it would not help the
-            // set.
+            // An owner in an untimed wait cannot release, so delaying it would not help the set.
             boolean isExact = pass == null;
             if ((isExact && !claim.isUntimed())
                     || !queues.waitsFor(
@@ -78,14 +79,14 @@ final class LegacySetPasses {
     }
 
     /**
-     * Returns the set's record after another pass, or null if it may not be passed now.
+     * Returns the set's state after another bypass, or null if it may not be bypassed now.
      *
-     * <p>A pass that cannot go on for ever is free: see {@link #isFree}. Beside those, the set is
-     * passed once on each lock. If it still waits after a pause, its blockers may need more than
-     * that, so a new round begins. The pause doubles each time, and so outlasts in the end any
-     * holds that merely overlap.
+     * <p>Bypasses that cannot recur indefinitely are not counted: see {@link #isExempt}. Apart from
+     * those, a round allows one bypass per lock. If the set is still waiting after a pause, its
+     * blockers may need more, so a new round begins. The pause doubles each time, and so eventually
+     * outlasts holds that merely overlap.
      *
-     * @param token that the passing claim would get
+     * @param token the token that the bypassing claim would get
      */
     private @Nullable SetPass afterPass(Claim set, Claim passing, long token, long clockMillis) {
         SetPass before = locks.passes().of(set);
@@ -93,7 +94,7 @@ final class LegacySetPasses {
         long roundToken = before == null ? token : before.roundToken();
         int passed = before == null ? 0 : before.passedLocks();
         long pauseMillis = before == null ? FIRST_PAUSE_MILLIS : before.pauseMillis();
-        if (before != null && (passed & wanted) != 0 && !isFree(set, wanted, roundToken)) {
+        if (before != null && (passed & wanted) != 0 && !isExempt(set, wanted, roundToken)) {
             if (clockMillis < before.lastPassMillis() + pauseMillis) {
                 return null;
             }
@@ -101,23 +102,23 @@ final class LegacySetPasses {
             passed = 0;
             pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
         }
-        passed |= isFree(set, wanted, roundToken) ? 0 : wanted;
+        passed |= isExempt(set, wanted, roundToken) ? 0 : wanted;
         return new SetPass(
                 set.session(), set.number(), roundToken, passed, pauseMillis, clockMillis);
     }
 
-    /** Returns when a set that may not be passed now can begin another round. */
+    /** Returns when the next round can begin for a set that may not be bypassed now. */
     private long nextRoundMillis(Claim set) {
         SetPass pass = Objects.requireNonNull(locks.passes().of(set));
         return pass.lastPassMillis() + pass.pauseMillis();
     }
 
     /**
-     * Whether the set could not be granted anyway, because of an earlier waiter or a hold from
-     * before the round. Or whether the wanted locks sort after one of the set's that is held: such
-     * passes come to an end, and are all that callers need who lock in the order of the names.
+     * Whether a bypass is exempt from the round's limit. It is if an earlier waiter or a hold from
+     * before the round blocks the set anyway, or if the wanted locks sort after a held lock of the
+     * set. The latter cannot recur indefinitely, and suffices for callers that lock in name order.
      */
-    private boolean isFree(Claim set, int wanted, long roundToken) {
+    private boolean isExempt(Claim set, int wanted, long roundToken) {
         List<LockName> names = set.names();
         LockName firstHeld = null;
         LockName firstWanted = null;

@@ -13,17 +13,20 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A lock with its holds and its queue. It is kept while somebody holds it or waits for it; a free
- * one has waiters only if it is a closed latch, a set is first, or their grants are deferred.
+ * A lock with its holds and its queue. It exists only while it is held or awaited. A free lock has
+ * waiters only if it is a closed latch, a set heads its queue, or their grants are deferred.
  *
- * <p>Immutable, since snapshots share it: each change makes another object, which replaces this
- * one. Only the queue and shared holds may still change, and only while no snapshot has them.
+ * <p>Instances are shared with snapshots, so each change returns a new version. Only the queue and
+ * the shared holds are modified in place, and only while no snapshot refers to them.
  */
 final class Lock {
     private final long sequence;
     private final LockName name;
 
-    /** The hold of a mutex; null if it is free, and for other kinds. There may be millions. */
+    /**
+     * The hold of a mutex, stored directly because there may be millions; null if the lock is free
+     * or of another kind.
+     */
     private final @Nullable Grant grant;
 
     /** The holds of other kinds; null for a mutex. */
@@ -32,20 +35,20 @@ final class Lock {
     /** Null if nobody waits, as for most locks. */
     private final @Nullable FairQueue waiters;
 
-    /** Kept, as shared holds can change when the next version of this lock is made. */
+    /** Computed up front, because creating the next version can modify the shared holds. */
     private final boolean isFree;
 
     /**
-     * Makes a mutex.
+     * Creates a mutex.
      *
-     * @param sequence rises in the order in which locks are added
+     * @param sequence the lock's position in creation order
      * @param grant its hold, or null if it is free
      */
     Lock(long sequence, LockName name, @Nullable Grant grant) {
         this(sequence, name, grant, null, null);
     }
 
-    /** Makes a lock that can have several holds. */
+    /** Creates a lock that can have several holds. */
     Lock(long sequence, LockName name, SharedHolds holds) {
         this(sequence, name, null, holds, null);
     }
@@ -76,17 +79,17 @@ final class Lock {
         return holds == null ? LockMode.Kind.MUTEX : holds.kind();
     }
 
-    /** Returns how many permits the lock has. */
+    /** Returns the total number of permits. */
     int limit() {
         return holds == null ? 1 : holds.limit();
     }
 
-    /** Returns all holds, the oldest first. */
+    /** Returns all holds, oldest first. */
     List<Grant> grants() {
         return grants(Integer.MAX_VALUE);
     }
 
-    /** Returns the oldest holds; at least one if there is one. */
+    /** Returns up to {@code most} holds, oldest first. The hold of a mutex is always included. */
     List<Grant> grants(int most) {
         if (holds != null) {
             return holds.first(most);
@@ -116,7 +119,7 @@ final class Lock {
         return first != null && first.isExpired(clockMillis) ? first : null;
     }
 
-    /** Returns expired holds that were granted with this token, the oldest first. */
+    /** Returns expired holds that were granted with this token, oldest first. */
     List<Grant> expired(long token, long clockMillis, int most) {
         if (holds != null) {
             return holds.index().withToken(token, clockMillis, most);
@@ -141,7 +144,6 @@ final class Lock {
         return waiters == null ? grant : null;
     }
 
-    /** Returns how many holds there are. */
     int holdCount() {
         return holds == null ? (grant == null ? 0 : 1) : holds.size();
     }
@@ -155,7 +157,7 @@ final class Lock {
         return isFree() && waiterCount() == 0;
     }
 
-    // -- who holds it
+    // -- holders
 
     /** Returns the claim's hold, or null if it has none. */
     @Nullable Grant grantOf(Claim claim) {
@@ -166,8 +168,8 @@ final class Lock {
     }
 
     /**
-     * Returns the owner's hold, or null if it has none. Of a reader's and the writer's hold, it is
-     * the one with that token.
+     * Returns the owner's hold, or null if it has none. The token selects between a read hold and a
+     * write hold.
      */
     @Nullable Grant grantOf(Owner owner, long token) {
         if (holds == null) {
@@ -177,7 +179,7 @@ final class Lock {
         return shared != null && shared.token() == token ? shared : holds.of(owner, true);
     }
 
-    /** Returns the owner's holds: at most a reader's and the writer's. */
+    /** Returns the owner's holds: at most a read hold and a write hold. */
     List<Grant> grantsOf(Owner owner) {
         Stream<Grant> own =
                 holds == null
@@ -202,14 +204,14 @@ final class Lock {
         return waiters != null && waiters.contains(owner);
     }
 
-    // -- who may have it
+    // -- admission
 
     /**
      * Returns why the claim can neither hold the lock nor wait for it, or null if it can.
      *
-     * @param isResized whether the lock has another number of permits than its clients know
+     * @param isResized whether a resize overrides the permit count that clients declare
      */
-    @Nullable ErrorCode objectionTo(Claim claim, boolean isResized) {
+    @Nullable ErrorCode refusalFor(Claim claim, boolean isResized) {
         LockMode mode = claim.lock().mode();
         boolean isLimitKnown = isResized || mode.kind() == LockMode.Kind.LATCH;
         if (mode.kind() != kind() || (mode.limit() != limit() && !isLimitKnown)) {
@@ -237,7 +239,7 @@ final class Lock {
         return isUpgrade(claim) ? ErrorCode.UPGRADE_NOT_ALLOWED : null;
     }
 
-    /** Whether a reader wants to become the writer. */
+    /** Whether the claim upgrades its owner's read hold to a write hold. */
     boolean isUpgrade(Claim claim) {
         return holds != null
                 && claim.lock().mode().equals(LockMode.WRITE)
@@ -245,8 +247,8 @@ final class Lock {
     }
 
     /**
-     * Whether the claim can hold the lock now. Nobody overtakes those that wait, except an owner
-     * that holds the lock already: it could wait for ever for somebody who waits for it.
+     * Whether the claim can be granted now. Only an owner that already holds the lock may bypass
+     * the queue, because the waiters may be waiting for that owner.
      */
     boolean admits(Claim claim) {
         return fits(claim) && (waiterCount() == 0 || isHeldBy(claim.owner()));
@@ -261,24 +263,24 @@ final class Lock {
         return holds.permits() - own + mode.permits() <= holds.limit();
     }
 
-    // -- who waits
+    // -- waiters
 
     int waiterCount() {
         int upgrades = holds == null || holds.upgrade() == null ? 0 : 1;
         return upgrades + (waiters == null ? 0 : waiters.size());
     }
 
-    /** Whether nobody else may wait. A reader that upgrades counts, as it may have to queue. */
+    /** Whether the queue is full. A pending upgrade counts, as it may have to join the queue. */
     boolean isFull() {
         return waiterCount() >= FairQueue.MAX_WAITERS;
     }
 
-    /** Whether one of the waiters waits for other locks too. */
+    /** Whether any waiter is a lock set. */
     boolean isAwaitedBySets() {
         return waiters != null && waiters.hasSets();
     }
 
-    /** Returns the reader that waits to become the writer, or null. */
+    /** Returns the pending upgrade from read to write, or null. */
     @Nullable Claim upgrade() {
         return holds == null ? null : holds.upgrade();
     }
@@ -305,7 +307,7 @@ final class Lock {
         return waiters != null && waiters.hasUntimedAhead(claim, permits, search);
     }
 
-    /** Returns all waiters in their order; a reader that upgrades is the first. */
+    /** Returns all waiters in order, starting with any pending upgrade. */
     List<Claim> waiting() {
         return waiting(Integer.MAX_VALUE);
     }
@@ -336,7 +338,7 @@ final class Lock {
         return with(grant, holds, before.add(claim, generation));
     }
 
-    /** Returns the lock without the claim among those that wait. */
+    /** Returns the lock without this waiter. */
     Lock dequeue(Claim claim, long generation) {
         if (holds != null && claim.equals(holds.upgrade())) {
             return with(grant, holds.withUpgrade(null), waiters);
@@ -347,7 +349,7 @@ final class Lock {
         return with(grant, holds, waiters.remove(claim, generation));
     }
 
-    /** Returns the lock with another hold, or with one that takes the place of another. */
+    /** Returns the lock with a hold added or replaced. */
     Lock hold(Grant next, long generation) {
         return holds == null
                 ? with(next, null, waiters)
@@ -355,9 +357,9 @@ final class Lock {
     }
 
     /**
-     * Returns the lock without the claim's hold. It may be free then, and have waiters. An upgrade
-     * that loses its read hold goes to the end of the queue, unless it has been refused: see {@link
-     * Rules#refusesUpgradeWithoutReadHold}.
+     * Returns the lock without the claim's hold. The result may be free and still have waiters. An
+     * upgrade that loses its read hold goes to the end of the queue, unless it has been refused:
+     * see {@link Rules#refusesUpgradeWithoutReadHold}.
      */
     Lock release(Claim claim, long generation) {
         if (holds == null) {
@@ -370,7 +372,7 @@ final class Lock {
                 : left.dequeue(upgrade, generation).enqueue(upgrade, generation);
     }
 
-    /** Returns the semaphore with another number of permits. */
+    /** Returns the semaphore with the given number of permits. */
     Lock resize(int limit, boolean isInherited) {
         return holds == null ? this : with(null, holds.withLimit(limit, isInherited), waiters);
     }

@@ -78,7 +78,7 @@ final class LockChunk {
         return indexOf(lock, Arrays.asList(locks));
     }
 
-    /** Returns the index of the lock in a list that is in sequence. */
+    /** Returns the index of the lock in a list sorted by sequence number. */
     static int indexOf(Lock lock, List<Lock> locks) {
         int low = 0;
         int high = locks.size() - 1;

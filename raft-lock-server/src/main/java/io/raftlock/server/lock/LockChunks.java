@@ -9,7 +9,7 @@ import java.util.List;
  * every sixteen locks, whichever locks are left.
  */
 final class LockChunks {
-    /** In sequence; none is empty. */
+    /** Non-empty chunks, sorted by sequence number. */
     private final List<LockChunk> chunks = new ArrayList<>();
 
     /**
@@ -97,7 +97,10 @@ final class LockChunks {
         return low;
     }
 
-    /** Copies the locks after this sequence, whose own may be gone, and returns how many. */
+    /**
+     * Copies the locks after this sequence number, which need not be in use, and returns how many
+     * were copied.
+     */
     int copyAfter(long sequence, Lock[] next) {
         int count = 0;
         int first = chunks.isEmpty() ? 0 : indexOfChunkWith(sequence);
@@ -108,7 +111,7 @@ final class LockChunks {
         return count;
     }
 
-    /** Returns the locks as they are now, for any thread to read. */
+    /** Returns a snapshot of the locks that any thread may read. */
     LocksView snapshot() {
         List<LockChunk> all = new ArrayList<>(chunks.size() + 1);
         all.addAll(chunks);

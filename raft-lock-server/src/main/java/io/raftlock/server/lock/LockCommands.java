@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Carries out what clients ask of locks. Owned by the state machine. */
+/** Applies clients' lock requests. Owned by the state machine. */
 final class LockCommands {
     private final Locks locks;
     private final Availability availability;
@@ -67,7 +67,7 @@ final class LockCommands {
         this.notices = notices;
     }
 
-    /** Carries out a request that has not been here before. */
+    /** Applies a request that is not a duplicate. */
     Outcome perform(LogPosition at, Session session, Command.Numbered command) {
         Request.Numbered request = command.request();
         return switch (request.operation()) {
@@ -106,9 +106,9 @@ final class LockCommands {
         };
     }
 
-    /** A request never meets a hold, a latch or a number of permits whose time is over. */
+    /** Removes expired holds, latches and permit counts before a request sees them. */
     private void endExpired(LogPosition at, List<LockName> names) {
-        if (rules.endsExpiredHoldsOnContact()) {
+        if (rules.expiresHoldsOnAccess()) {
             for (LockName name : names) {
                 stored.expire(at, name);
                 claims.expireOverdue(at, name);
@@ -118,14 +118,15 @@ final class LockCommands {
 
     private Outcome acquire(
             LogPosition at, Session session, Request.Acquire acquire, ExtraTerms extras) {
-        if (!RequestBounds.hold(acquire.lock()) || !RequestBounds.extras(acquire.lock(), extras)) {
+        if (!RequestBounds.isValidRequest(acquire.lock())
+                || !RequestBounds.areValidExtras(acquire.lock(), extras)) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());
         LockRequest wanted = isUncontended ? acquire.lock() : locks.sharingName(acquire.lock());
         Claim claim = new Claim(session.id(), acquire.number(), wanted, extras);
         endExpired(at, claim.names());
-        Outcome overQuota = quotas.objectionToLocks(session, claim);
+        Outcome overQuota = quotas.refusalForLocks(session, claim);
         if (overQuota != null) {
             return overQuota;
         }
@@ -133,17 +134,17 @@ final class LockCommands {
             return grantAtOnce(at, session, claim);
         }
         recalls.recall(acquire.lock().names(), notices);
-        ErrorCode objection = availability.objectionTo(claim);
-        if (objection == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
-            objection = stored.objectionToLatch(claim.name(), acquire.lock().mode().limit());
+        ErrorCode refusal = availability.refusalFor(claim);
+        if (refusal == null && acquire.lock().mode().kind() == LockMode.Kind.LATCH) {
+            refusal = stored.refusalForLatch(claim.name(), acquire.lock().mode().limit());
         }
-        if (objection == null && wasWaiting(at, claim)) {
-            objection = ErrorCode.ALREADY_HELD;
+        if (refusal == null && wasWaiting(at, claim)) {
+            refusal = ErrorCode.ALREADY_HELD;
         }
-        if (objection != null) {
-            return new Outcome.Refused(objection);
+        if (refusal != null) {
+            return new Outcome.Refused(refusal);
         }
-        Outcome oversized = waits.objectionToSize(claim);
+        Outcome oversized = waits.refusalForSize(claim);
         if (oversized != null) {
             return oversized;
         }
@@ -178,11 +179,11 @@ final class LockCommands {
         if (availability.isFull(claim)) {
             return new Outcome.Refused(ErrorCode.QUEUE_FULL);
         }
-        Outcome overQuota = quotas.objectionToWait(session, claim);
+        Outcome overQuota = quotas.refusalForWait(session, claim);
         if (overQuota != null) {
             return overQuota;
         }
-        Outcome deadlock = waits.objectionToWait(session, claim);
+        Outcome deadlock = waits.refusalForWait(session, claim);
         if (deadlock != null) {
             return deadlock;
         }
@@ -239,7 +240,7 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         Recall forced = session.recalls().forced(hold.claim().number());
-        // A cached hold can outlast its forced end.
+        // A cached hold can outlast the deadline of its forced release.
         long latestMillis =
                 forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
         Grant extended = hold.until(Math.min(latestMillis, clockMillis + extend.holdMillis()));

@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * A lock at one position of the log.
  *
- * @param holds the oldest first; a mutex has one, or none if a set of locks waits for it
- * @param waiters in the order of the queue
- * @param inheritedLimit the permits of a semaphore that has been in use since its resized number
- *     was deleted, and whose claims may declare other numbers; otherwise 0
+ * @param holds the holds, oldest first; a mutex has one, or none if a lock set waits for it
+ * @param waiters the waiters in the order of the queue
+ * @param inheritedLimit the permit count of a semaphore that has stayed in use since its resize was
+ *     deleted, so that its claims may declare different counts; otherwise 0
  */
 public record LockRecord(
         LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {

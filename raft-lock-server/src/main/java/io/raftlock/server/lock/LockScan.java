@@ -16,24 +16,25 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Consecutive locks for one page of a list. No entry is applied during a read of the state, and
- * most of the work is fetching locks from memory. So one short read copies references, immutable
- * locks are looked at outside, and a second read gets the rest. For use by one thread.
+ * Reads consecutive locks for one page of a listing. A read of the state keeps entries from being
+ * applied, and most of the work is fetching locks from memory. A first short read therefore only
+ * copies references, immutable locks are examined outside it, and a second read gets the rest. Not
+ * thread-safe.
  */
 public final class LockScan {
-    /** About as many fit into an answer. */
+    /** Roughly the number of locks that fit into a response. */
     static final int MAX_LOCKS = 512;
 
     private final long after;
     private final Lock[] locks = new Lock[MAX_LOCKS];
     private int count;
 
-    /** The immutable locks, by their holders. */
+    /** The immutable locks, grouped by the session that holds them. */
     private final Map<SessionId, List<Lock>> bySession = new LinkedHashMap<>();
 
     private final Map<SessionId, ClientMetadata> clients = new LinkedHashMap<>();
 
-    /** The other locks, as the second read has found them: empty if they were gone. */
+    /** The other locks as of the second read; empty for those that no longer existed. */
     private final Map<Lock, Optional<LockSummary>> reread = new LinkedHashMap<>();
 
     private LockScan(long after) {
@@ -43,7 +44,7 @@ public final class LockScan {
     /**
      * Reads the next locks.
      *
-     * @param after what the scan before has returned for the same state machine, or 0
+     * @param after the cursor from the previous scan of the same state machine, or 0
      * @param state runs a reader while no entry is applied
      */
     public static LockScan read(long after, Consumer<Consumer<Inventory>> state) {
@@ -82,10 +83,9 @@ public final class LockScan {
     }
 
     /**
-     * Offers the locks that were read, the oldest first, until the page takes no more. Does not
-     * touch the state.
+     * Offers the scanned locks until the page is full, oldest first. Does not access the state.
      *
-     * @return where to go on, or empty at the end
+     * @return the next cursor, or empty at the end
      */
     public OptionalLong offer(Predicate<LockName> isWanted, Predicate<LockSummary> page) {
         long last = after;

@@ -16,7 +16,7 @@ import java.util.Optional;
  * The replicated state: users, sessions, locks and their queues. Owned by one thread at a time.
  *
  * <p>Entries are applied once each, in the order of their indexes. State machines that have applied
- * the same entries are equal, also if one of them started from a snapshot.
+ * the same entries are equal, even if one of them started from a snapshot.
  */
 public final class LockStateMachine {
     private final Access access;
@@ -38,8 +38,7 @@ public final class LockStateMachine {
     private final SessionCommands sessionCommands;
 
     /**
-     * Added to every token and to every session's id. A restored cluster has a higher one, so that
-     * both are above those of the cluster before.
+     * Offsets tokens and session ids, so that those of a restored cluster exceed all earlier ones.
      */
     private final Epoch epoch;
 
@@ -52,12 +51,12 @@ public final class LockStateMachine {
         this(Snapshot.EMPTY);
     }
 
-    /** Makes a state machine that continues from the snapshot. */
+    /** Creates a state machine that continues from the snapshot. */
     public LockStateMachine(Snapshot from) {
         this(from, Capacity.STANDARD);
     }
 
-    /** Makes a state machine with other bounds than nodes have, for tests. */
+    /** Creates a state machine with non-standard limits, for tests. */
     public LockStateMachine(Snapshot from, Capacity capacity) {
         epoch = new Epoch(from.epochBase(), from.graceEndMillis());
         rules = new Rules(from.format());
@@ -105,7 +104,7 @@ public final class LockStateMachine {
         }
     }
 
-    /** Applies one entry. Total: each command has an outcome, whatever it is. */
+    /** Applies one entry. Every command produces an outcome, even an invalid one. */
     public Applied apply(long index, Entry entry) {
         Invariant.check(index > appliedIndex, "an entry is applied once, in order");
         appliedIndex = index;
@@ -198,7 +197,9 @@ public final class LockStateMachine {
         return clockMillis;
     }
 
-    /** Returns the state for any thread to read. Quick, since the locks are not copied. */
+    /**
+     * Returns a snapshot that any thread may read. This is cheap, since the locks are not copied.
+     */
     public Snapshot snapshot() {
         return new Snapshot(
                 appliedIndex,
@@ -230,12 +231,12 @@ public final class LockStateMachine {
         return rules.format();
     }
 
-    /** Who belongs to the cluster, and the change of it that is under way. */
+    /** Returns the cluster's members and any membership change in progress. */
     public Membership membership() {
         return membership;
     }
 
-    /** Who may do what. To be read like the rest of the state. */
+    /** Returns the users and their rights. Use only during a read of the state. */
     public Access access() {
         return access;
     }
@@ -247,7 +248,10 @@ public final class LockStateMachine {
         return user == null ? "" : user.name();
     }
 
-    /** Returns the name by which quotas know the session's client; empty if it is not open. */
+    /**
+     * Returns the name that identifies the session's client for quotas; empty if the session is not
+     * open.
+     */
     public Optional<String> clientName(SessionId id) {
         return Optional.ofNullable(sessions.find(id)).map(session -> session.usage().name());
     }
@@ -258,33 +262,33 @@ public final class LockStateMachine {
                 .map(session -> new Command.CloseSession(id, session.secret()));
     }
 
-    /** To be read like the rest of the state. */
+    /** Returns the quotas. Use only during a read of the state. */
     public Quotas quotas() {
         return quotas;
     }
 
-    /** To be read like the rest of the state. */
+    /** Returns the listings of locks and sessions. Use only during a read of the state. */
     public Inventory inventory() {
         return inventory;
     }
 
-    /** To be read like the rest of the state. */
+    /** Returns the source of the hold history. Use only during a read of the state. */
     public HoldReports reports() {
         return reports;
     }
 
     /** Returns the recalls that a keep-alive repeats; see {@link SessionRecalls#toTell}. */
     public List<Recall> recalls(SessionId id, long turn) {
-        return recalls(id, turn, SessionRecalls.MAX_TOLD);
+        return recalls(id, turn, SessionRecalls.MAX_PER_KEEP_ALIVE);
     }
 
-    /** The same with another page size. */
+    /** Like {@link #recalls(SessionId, long)}, with the given page size. */
     public List<Recall> recalls(SessionId id, long turn, int pageSize) {
         Session session = sessions.find(id);
         return session == null ? List.of() : session.recalls().toTell(turn, pageSize);
     }
 
-    /** Returns the spare tokens of a hold that stands; none once it is recalled. */
+    /** Returns the spare tokens of a current hold; none once it is recalled. */
     public SpareTokens spareTokens(Grant hold) {
         Claim claim = hold.claim();
         return hold.isCached() && sessions.get(claim.session()).recalls().of(claim.number()) == null
@@ -306,7 +310,7 @@ public final class LockStateMachine {
     }
 
     /**
-     * Returns the cached holds that a request for these locks would meet if it were applied now.
+     * Returns the cached holds that would block a request for these locks if it were applied now.
      */
     public List<Grant> cachedHolds(Request.Numbered request, List<LockName> wanted) {
         return isNew(request) && access.mayAcquire(sessions.get(request.session()), wanted)
@@ -319,12 +323,12 @@ public final class LockStateMachine {
         return locks.totals().cachedCount();
     }
 
-    /** Returns how many wait for the lock that most wait for. */
+    /** Returns the length of the longest queue. */
     public int longestQueue() {
         return locks.totals().queues().longest();
     }
 
-    /** Returns an estimate of the heap that the state takes. */
+    /** Returns an estimate of the state's heap usage. */
     public long footprintBytes() {
         return footprint.bytes();
     }
@@ -367,11 +371,11 @@ public final class LockStateMachine {
         return locks.totals().waiterCount();
     }
 
-    /** Whether anything ends by the cluster clock, so that an idle log needs stamps. */
+    /** Whether any deadline is pending on the cluster clock, so that an idle log needs stamps. */
     public boolean hasDeadlines() {
         return !locks.totals().deadlines().isEmpty()
                 || locks.totals().stored().hasDeadlines()
-                || sessions.haveCheckpoints()
+                || sessions.hasCheckpoints()
                 || isInGracePeriod();
     }
 
@@ -382,17 +386,19 @@ public final class LockStateMachine {
                 || (rules.letsHoldersPassSets() && passing.isReviewDue(clockMillis));
     }
 
-    /** Whether the cluster was restored, and opens no sessions yet. */
+    /** Whether the cluster is in its restore grace period, and so opens no sessions. */
     public boolean isInGracePeriod() {
         return graceLeftMillis() > 0;
     }
 
-    /** Returns what is left of the grace period after a restore, or 0. */
+    /** Returns the remainder of the restore grace period, or 0. */
     public long graceLeftMillis() {
         return Math.max(0, epoch.graceEndMillis() - clockMillis);
     }
 
-    /** Returns what is added to every token and session id; 0 if the cluster was never restored. */
+    /**
+     * Returns the offset added to every token and session id; 0 if the cluster was never restored.
+     */
     public long epochBase() {
         return epoch.base();
     }
@@ -425,7 +431,7 @@ public final class LockStateMachine {
         return Optional.ofNullable(sessions.find(id)).map(Session::ttlMillis);
     }
 
-    /** Whether the session is open and has another secret. */
+    /** Whether the session is open and has a different secret. */
     public boolean isSecretWrong(SessionId id, SessionSecret secret) {
         Session session = sessions.find(id);
         return session != null && !session.secret().equals(secret);
@@ -435,7 +441,7 @@ public final class LockStateMachine {
         return new SessionRequests(sessions);
     }
 
-    /** Returns what has become of an acquire. */
+    /** Returns the current state of an acquire. */
     public ClaimState claimState(SessionId id, long number) {
         Session session = sessions.find(id);
         Claim claim = session == null ? null : session.claim(number);
@@ -456,13 +462,13 @@ public final class LockStateMachine {
         return Optional.ofNullable(locks.find(name)).map(Lock::oldestGrant);
     }
 
-    /** Returns how many wait for the lock. */
+    /** Returns the length of the lock's queue. */
     public int waiterCount(LockName name) {
         Lock lock = locks.find(name);
         return lock == null ? 0 : lock.waiterCount();
     }
 
-    /** Returns how many permits a lock of this mode has. */
+    /** Returns the lock's total number of permits, assuming that it is used in the given mode. */
     public int limitOf(LockName name, LockMode mode) {
         return locks.limitOf(name, mode);
     }
@@ -476,7 +482,7 @@ public final class LockStateMachine {
     public boolean wouldQueue(Request.Acquire acquire) {
         Claim claim = new Claim(acquire.session(), acquire.number(), acquire.lock());
         return acquire.queue()
-                && availability.objectionTo(claim) == null
+                && availability.refusalFor(claim) == null
                 && !availability.admits(claim)
                 && recalls.cachedHolds(acquire.lock().names()).isEmpty();
     }
@@ -524,7 +530,7 @@ public final class LockStateMachine {
         }
         boolean wasFormat6 = rules.isFormat6();
         if (!rules.passesSetsByCaller()) {
-            // The records of format 6 mean something else from now on.
+            // Format 7 interprets these records differently from format 6.
             locks.passes().clear();
         }
         rules.raise(raise.format());

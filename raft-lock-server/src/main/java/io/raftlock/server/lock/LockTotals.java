@@ -5,7 +5,7 @@ import io.raftlock.protocol.Quota;
 
 import java.util.function.UnaryOperator;
 
-/** What is counted and indexed across all locks. Derived from them, so no snapshot has it. */
+/** Counts and indexes across all locks. They are derived from the locks, so snapshots omit them. */
 final class LockTotals {
     private final HoldDeadlines deadlines = new HoldDeadlines();
     private final PrefixUsage prefixes = new PrefixUsage();
@@ -44,9 +44,9 @@ final class LockTotals {
         return stored;
     }
 
-    void addLocks(Lock lock, int more) {
-        prefixes.add(lock.name(), Quota.Resource.LOCKS, more);
-        footprint.add(more * Footprint.ofLock(lock));
+    void addLocks(Lock lock, int delta) {
+        prefixes.add(lock.name(), Quota.Resource.LOCKS, delta);
+        footprint.add(delta * Footprint.ofLock(lock));
     }
 
     void holdBegan(Grant hold) {
@@ -68,7 +68,9 @@ final class LockTotals {
     }
 
     /**
-     * @param shared returns the copy of a name that its lock has
+     * Counts a new waiter.
+     *
+     * @param shared maps a name to the instance that its lock uses
      */
     void waitBegan(Claim claim, UnaryOperator<LockName> shared) {
         waiters++;

@@ -16,11 +16,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The locks that somebody holds or waits for, with their queues. Any other takes no memory. A lock
- * keeps its place in the order of all locks when it passes to a waiter.
+ * The table of locks that are held or awaited; other locks take no memory. A lock keeps its
+ * position in the table's order when it passes to a waiter.
  *
- * <p>Snapshots share chunks, locks and queues, so none of these changes once a snapshot has it:
- * another one takes its place.
+ * <p>Chunks, locks and queues are shared with snapshots. Once a snapshot refers to one, it is
+ * replaced rather than modified.
  */
 final class Locks {
     private final LinkedHashMap<LockName, Lock> byName = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class Locks {
     private final Latches latches;
     private final Rules rules;
 
-    /** Mutexes that are free although several wait, since the first is a set that is blocked. */
+    /** Mutexes with several waiters that stay free because a blocked set heads the queue. */
     private final TreeSet<LockName> keptFree = new TreeSet<>();
 
     /** Waiters that the current command may have put into a cycle with a set. */
@@ -46,7 +46,7 @@ final class Locks {
     /** Rises with each snapshot; see {@link FairQueue}. */
     private long generation;
 
-    /** Makes the grants of waiters. */
+    /** Grants waiters. */
     interface Admission {
         /** Returns the waiter's grant, or null if it has to wait for a later entry. */
         @Nullable Grant grant(Claim waiter);
@@ -81,7 +81,7 @@ final class Locks {
         return inOrder.copyAfter(sequence, next);
     }
 
-    /** Returns commands that end overdue holds, first those that somebody waits for. */
+    /** Returns commands that expire overdue holds, starting with locks that have waiters. */
     List<Command.ExpireHold> overdue(long clockMillis, int limit) {
         return Stream.concat(
                         awaited.overdue(clockMillis).limit(limit),
@@ -114,7 +114,7 @@ final class Locks {
         return deferred;
     }
 
-    /** Returns the names of all locks but mutexes. Looks at every lock. */
+    /** Returns the names of all locks except mutexes. Scans the whole table. */
     List<LockName> sharedLocks() {
         return byName.values().stream()
                 .filter(lock -> lock.kind() != LockMode.Kind.MUTEX)
@@ -130,7 +130,7 @@ final class Locks {
         return latches;
     }
 
-    /** Returns how many permits a lock has of which the claim says that it has this mode. */
+    /** Returns the lock's total number of permits, assuming that it is used in the given mode. */
     int limitOf(LockName name, LockMode mode) {
         return switch (mode.kind()) {
             case MUTEX, READ_WRITE -> mode.limit();
@@ -164,7 +164,7 @@ final class Locks {
         return get(claim.name()).grantOf(claim);
     }
 
-    /** Returns an equal request that keeps no second copy of the name of a lock in use. */
+    /** Returns an equal request that reuses the name instance of the lock, if it is in use. */
     LockRequest sharingName(LockRequest request) {
         Lock lock = byName.get(request.name());
         return lock == null
@@ -217,8 +217,8 @@ final class Locks {
         count(lock, -1);
     }
 
-    private void count(Lock lock, int more) {
-        totals.addLocks(lock, more);
+    private void count(Lock lock, int delta) {
+        totals.addLocks(lock, delta);
         if (lock.kind() == LockMode.Kind.LATCH) {
             latches.pinChanged(lock.name());
         }
@@ -245,7 +245,8 @@ final class Locks {
     }
 
     /**
-     * Replaces a hold: by one with another deadline, by a reservation, or a reservation by a hold.
+     * Replaces a hold, for example to change its deadline or to convert it to or from a
+     * reservation.
      */
     void replace(Grant before, Grant after) {
         totals.holdEnded(before);
@@ -256,7 +257,9 @@ final class Locks {
         }
     }
 
-    /** Returns the position of the claim in the queue, from 1; the last one of several. */
+    /**
+     * Enqueues the claim, and returns its 1-based position; for a set, the highest in any queue.
+     */
     int enqueue(Claim claim) {
         int position = 0;
         for (LockName name : claim.names()) {
@@ -274,7 +277,7 @@ final class Locks {
         return position;
     }
 
-    /** Removes the claim from those that wait. Then others may fit: see {@link #admit}. */
+    /** Removes a waiter. This may unblock others: see {@link #admit}. */
     void dequeue(Claim claim) {
         for (LockName name : claim.names()) {
             Lock lock = get(name);
@@ -300,7 +303,7 @@ final class Locks {
         add(grant);
     }
 
-    /** Ends the claim's hold. The waiters that can hold its locks then do. */
+    /** Ends the claim's hold, and grants its locks to the waiters that now fit. */
     void passOn(Claim claim, Admission admission) {
         Grant ended = grantOf(claim);
         if (ended == null) {
@@ -314,7 +317,7 @@ final class Locks {
     }
 
     /**
-     * Sets the permits of a lock in use. Then waiters may fit: see {@link #admit}.
+     * Sets the permits of a lock in use. This may unblock waiters: see {@link #admit}.
      *
      * @param isInherited see {@link LockRecord#inheritedLimit}
      */
@@ -362,7 +365,7 @@ final class Locks {
         }
     }
 
-    /** Whether the claim can hold all its locks but this one. */
+    /** Whether the claim can be granted all its other locks. */
     private boolean isNextElsewhere(Claim claim, LockName settled) {
         return claim.names().stream()
                 .filter(name -> !name.equals(settled))
@@ -398,7 +401,7 @@ final class Locks {
         } else if (lock.kind() == LockMode.Kind.LATCH
                 && !saved.holds().isEmpty()
                 && !rules.storesOnlyWhatWasWritten()) {
-            // It was open when it was granted, and stays so while it is held, even if evicted.
+            // The latch was open at the grant, and stays open while held, even if evicted.
             lock = lock.resize(LockMode.MAX_PERMITS, false);
         }
         for (Grant hold : saved.holds()) {
@@ -416,12 +419,15 @@ final class Locks {
         add(lock);
     }
 
-    /** Whether the claim counts here. One for several locks is in the record of each. */
+    /**
+     * Whether to count the claim under this lock. A set appears in the record of each of its locks,
+     * but counts only under the first.
+     */
     static boolean isCounted(Claim claim, LockName record) {
         return claim.name().equals(record);
     }
 
-    /** Returns the locks as they are now, for any thread to read. */
+    /** Returns a snapshot of the locks that any thread may read. */
     List<LockRecord> snapshot() {
         generation++;
         return inOrder.snapshot();

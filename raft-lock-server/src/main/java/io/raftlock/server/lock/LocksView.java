@@ -19,6 +19,8 @@ final class LocksView extends AbstractList<LockRecord> {
     private final int size;
 
     /**
+     * Creates a view of the chunks, none of which may be empty.
+     *
      * @param chunks none of which is empty
      */
     LocksView(List<LockChunk> chunks) {

@@ -2,12 +2,13 @@ package io.raftlock.server.lock;
 
 /**
  * The position of a command in the log: the index of its entry, and its slot in that entry.
- * Positions rise along the log, whoever leads; the position of a grant is its fencing token.
+ * Positions increase along the log, even across leader changes; the position of a grant is its
+ * fencing token.
  */
 public record LogPosition(long value) {
     private static final int SLOT_BITS = 12;
 
-    /** How many commands an entry can have. */
+    /** The maximum number of commands in an entry. */
     public static final int MAX_BATCH = 1 << SLOT_BITS;
 
     /** Returns the position of a slot in the entry with that index. */

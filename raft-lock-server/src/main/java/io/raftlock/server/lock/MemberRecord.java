@@ -5,9 +5,9 @@ import io.raftlock.protocol.MemberAddresses;
 /**
  * A member of the cluster, with the disk that holds its log and vote.
  *
- * @param disk random id of its data directory; empty while it is not known yet
- * @param incarnation tells the disks apart that have used one address: 0 for the members that
- *     bootstrapped the cluster, and a new number for each that was added
+ * @param disk the random id of its data directory; empty while it is not known yet
+ * @param incarnation distinguishes the disks that have used the same address: 0 for the members
+ *     that bootstrapped the cluster, and a new number for each that was added
  * @param raftAddress where the other members reach it
  * @param clientAddress where clients reach it
  */
@@ -18,7 +18,7 @@ public record MemberRecord(
         return new MemberAddresses(id, raftAddress, clientAddress);
     }
 
-    /** Returns the same member with its disk known. */
+    /** Returns a copy with the given disk id. */
     public MemberRecord withDisk(String found) {
         return new MemberRecord(id, found, incarnation, raftAddress, clientAddress);
     }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who belongs to the cluster, and the change that is under way. The engine's configuration alone
- * decides who votes; every member of it is in here too.
+ * The cluster's members, and any membership change in progress. Only the Raft engine's
+ * configuration determines who votes; all of its members are also listed here.
  *
- * @param version position of the command that set it; 0 while it is not set, as in clusters of
+ * @param version the position of the command that set it; 0 while it is not set, as in clusters of
  *     older versions
- * @param lastIncarnation the highest one that was given to a member
- * @param voters without those that are being added
- * @param steps what is left of the change, in order; the leader carries them out
+ * @param lastIncarnation the highest incarnation assigned to a member
+ * @param voters the voters, excluding members that are still being added
+ * @param steps the remaining steps of the change, which the leader executes in order
  */
 public record Membership(
         long version, int lastIncarnation, List<MemberRecord> voters, List<MembershipStep> steps) {

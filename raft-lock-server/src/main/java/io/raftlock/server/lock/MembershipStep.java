@@ -5,7 +5,7 @@ public sealed interface MembershipStep {
 
     /** The member catches up without a vote, and then becomes a voter. */
     record Add(MemberRecord member) implements MembershipStep {
-        /** Whether the member's node has yet to show up, so that the engine does not know it. */
+        /** Whether the member's node has yet to make contact, and so is unknown to the engine. */
         public boolean isAwaited() {
             return member.disk().isEmpty();
         }

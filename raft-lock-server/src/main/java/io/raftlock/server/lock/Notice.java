@@ -4,7 +4,7 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.SessionId;
 
-/** An effect of a command that concerns others than its sender. */
+/** A side effect of a command, reported separately from the outcome that its sender gets. */
 public sealed interface Notice {
 
     record SessionStarted(SessionId session, long ttlMillis, ClientMetadata client)
@@ -22,7 +22,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The acquire of that number waited, and now holds its lock. */
+    /** The queued acquire with this number was granted. */
     record WaiterGranted(SessionId session, long number, long token, long deadlineMillis)
             implements Notice {
         @Override
@@ -31,7 +31,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The acquire of that number waited, and never will hold its lock. */
+    /** The queued acquire with this number was refused. */
     record WaiterRefused(SessionId session, long number, Outcome.Refused why) implements Notice {
         @Override
         public Kind kind() {
@@ -48,7 +48,7 @@ public sealed interface Notice {
         }
     }
 
-    /** A hold is wanted back, for the reason that an operator gave, or an empty one. */
+    /** A hold was recalled. The reason is the operator's, or empty. */
     record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {
 
         @Override

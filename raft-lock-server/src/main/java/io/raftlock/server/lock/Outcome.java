@@ -21,7 +21,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** The acquire holds the lock, until the deadline on the cluster clock; 0 for none. */
+    /** The lock was granted. The deadline is on the cluster clock, or 0 for none. */
     record Granted(long token, long deadlineMillis) implements Outcome {
         @Override
         public Kind kind() {
@@ -54,7 +54,7 @@ public sealed interface Outcome {
     /**
      * The command had no effect.
      *
-     * @param detail for people, where the code says too little; empty otherwise
+     * @param detail a human-readable explanation, or empty if the code suffices
      */
     record Refused(ErrorCode code, String detail) implements Outcome {
         public Refused(ErrorCode code) {
@@ -67,7 +67,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** What remains of the count of a latch. */
+    /** The remaining count of a latch. */
     record Counted(int remaining) implements Outcome {
         @Override
         public Kind kind() {
@@ -75,7 +75,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** The command took effect, and there is nothing more to say. */
+    /** The command took effect and has no result. */
     record Done() implements Outcome {
         @Override
         public Kind kind() {
@@ -83,7 +83,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** A command of the leader's own came too late: what it was based on has changed. */
+    /** A command from the leader itself was stale: the state that it was based on has changed. */
     record Overtaken() implements Outcome {
         @Override
         public Kind kind() {

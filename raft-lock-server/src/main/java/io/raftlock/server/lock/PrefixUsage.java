@@ -14,10 +14,10 @@ import java.util.List;
 final class PrefixUsage {
     private final LinkedHashMap<String, Usage> byPrefix = new LinkedHashMap<>();
 
-    /** A name is looked up once for each of these, however many prefixes there are. */
+    /** The distinct prefix lengths. A name needs one lookup per length, not one per prefix. */
     private int[] lengths = {};
 
-    /** Begins to count under a prefix. Looks at all locks once. */
+    /** Starts counting under a prefix. Scans all locks once. */
     void watch(String prefix, Collection<Lock> all, StoredIndex stored) {
         if (byPrefix.containsKey(prefix)) {
             return;
@@ -47,9 +47,9 @@ final class PrefixUsage {
         return byPrefix.get(prefix);
     }
 
-    void add(LockName name, Quota.Resource resource, int more) {
+    void add(LockName name, Quota.Resource resource, int delta) {
         if (lengths.length > 0) {
-            of(name).forEach(usage -> usage.add(resource, more));
+            of(name).forEach(usage -> usage.add(resource, delta));
         }
     }
 

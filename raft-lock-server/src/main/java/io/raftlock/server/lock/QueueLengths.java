@@ -7,14 +7,16 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Which locks have waiters, and how long the longest queue is, without looking at all locks. */
+/** Tracks which locks have waiters, and the length of the longest queue, without scanning locks. */
 final class QueueLengths {
     private final LinkedHashMap<LockName, Integer> byName = new LinkedHashMap<>();
 
-    /** At each index, how many queues have more waiters than that. None is 0. */
+    /**
+     * Element {@code i} is the number of queues with more than {@code i} waiters, and is never 0.
+     */
     private final List<Integer> longerThan = new ArrayList<>();
 
-    /** Returns whether it is the first waiter. */
+    /** Counts a new waiter, and returns whether it is the lock's first. */
     boolean joined(LockName name) {
         int before = byName.merge(name, 1, Integer::sum) - 1;
         if (before == longerThan.size()) {
@@ -25,7 +27,7 @@ final class QueueLengths {
         return before == 0;
     }
 
-    /** Returns whether it was the last waiter. */
+    /** Removes a waiter from the count, and returns whether it was the lock's last. */
     boolean left(LockName name) {
         int after = byName.merge(name, -1, Integer::sum);
         if (after == 0) {

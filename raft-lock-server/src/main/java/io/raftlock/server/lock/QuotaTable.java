@@ -24,6 +24,8 @@ public final class QuotaTable {
     private final TreeMap<Key, Quota> quotas = new TreeMap<>(Key.ORDER);
 
     /**
+     * Creates a table in which later quotas replace earlier ones with the same key.
+     *
      * @param changes of which a later one replaces an earlier one for the same thing
      */
     QuotaTable(List<Quota> changes) {
@@ -45,7 +47,10 @@ public final class QuotaTable {
         return List.copyOf(quotas.values());
     }
 
-    /** Returns why a client or a prefix may not have so many, or null if it may. */
+    /**
+     * Returns a refusal message if {@code wanted} exceeds the quota of the client or prefix, or
+     * else null.
+     */
     public @Nullable String objectionTo(
             Quota.Scope scope, String name, Quota.Resource resource, int wanted) {
         boolean isClient = scope == Quota.Scope.CLIENT;
@@ -56,7 +61,7 @@ public final class QuotaTable {
         if (quota == null || wanted <= quota.most()) {
             return null;
         }
-        // No formatter: the text is state, and must not depend on the node's locale.
+        // No formatter: the text is replicated, and must not depend on the node's locale.
         return (isClient ? "the client \"" : "the prefix \"")
                 + DeadlockText.shortened(name)
                 + "\" has reached its quota of "

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 public final class Quotas {
     static final int MAX_QUOTAS = 1_000;
 
-    private static final List<Quota.Resource> OF_PREFIXES =
+    private static final List<Quota.Resource> PREFIX_RESOURCES =
             List.of(
                     Quota.Resource.LOCKS,
                     Quota.Resource.WAITERS,
@@ -40,7 +40,7 @@ public final class Quotas {
         return table;
     }
 
-    /** Returns how much of the quota is in use; 0 of what only the leader counts. */
+    /** Returns how much of the quota is in use; 0 for resources that only the leader counts. */
     public int used(Quota quota) {
         Usage usage =
                 isForPrefix(quota)
@@ -49,12 +49,12 @@ public final class Quotas {
         return usage == null ? 0 : usage.of(quota.resource());
     }
 
-    /** Sets or removes a quota. What is in use beyond it stays. */
+    /** Sets or removes a quota. Existing usage above it is unaffected. */
     Outcome set(Quota quota) {
         if (quota.most() < 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        if (isForPrefix(quota) && !OF_PREFIXES.contains(quota.resource())) {
+        if (isForPrefix(quota) && !PREFIX_RESOURCES.contains(quota.resource())) {
             return new Outcome.Refused(
                     ErrorCode.CHANGE_REFUSED,
                     "a prefix has quotas of locks, waiters, latches and semaphores only:"
@@ -78,37 +78,44 @@ public final class Quotas {
         return new Outcome.Done();
     }
 
-    /** Returns why the client may not open another session, or null. */
-    @Nullable Outcome objectionToSession(String client) {
-        return objection(Quota.Scope.CLIENT, sessions.usageOf(client), Quota.Resource.SESSIONS, 1);
-    }
-
-    /** Returns why the session may not hold or await these locks too, or null. */
-    @Nullable Outcome objectionToLocks(Session session, Claim claim) {
-        return table.isEmpty() ? null : objectionToLocks(session, claim.names());
-    }
-
-    /** Returns why the session's client may not have these locks too, or null. */
-    @Nullable Outcome objectionToLocks(Session session, List<LockName> names) {
-        return objection(session, names, Quota.Resource.LOCKS, name -> locks.find(name) == null);
-    }
-
-    /** Returns why the claim may not wait, or null. */
-    @Nullable Outcome objectionToWait(Session session, Claim claim) {
-        return table.isEmpty()
-                ? null
-                : objection(session, claim.names(), Quota.Resource.WAITERS, name -> true);
-    }
-
-    /** Returns why the session may not store another latch or resized semaphore, or null. */
-    @Nullable Outcome objectionToStored(Session session, LockName name, Quota.Resource resource) {
-        return objection(session, List.of(name), resource, any -> true);
+    /** Returns a refusal if another session would exceed the client's quota, or else null. */
+    @Nullable Outcome refusalForSession(String client) {
+        return refusal(Quota.Scope.CLIENT, sessions.usageOf(client), Quota.Resource.SESSIONS, 1);
     }
 
     /**
-     * @param addsToPrefix whether one of the names counts for its prefixes
+     * Returns a refusal if holding or awaiting the claim's locks would exceed a quota, or else
+     * null.
      */
-    private @Nullable Outcome objection(
+    @Nullable Outcome refusalForLocks(Session session, Claim claim) {
+        return table.isEmpty() ? null : refusalForLocks(session, claim.names());
+    }
+
+    /** Returns a refusal if these additional locks would exceed a quota, or else null. */
+    @Nullable Outcome refusalForLocks(Session session, List<LockName> names) {
+        return refusal(session, names, Quota.Resource.LOCKS, name -> locks.find(name) == null);
+    }
+
+    /** Returns a refusal if queueing the claim would exceed a quota, or else null. */
+    @Nullable Outcome refusalForWait(Session session, Claim claim) {
+        return table.isEmpty()
+                ? null
+                : refusal(session, claim.names(), Quota.Resource.WAITERS, name -> true);
+    }
+
+    /**
+     * Returns a refusal if another latch or resized semaphore would exceed a quota, or else null.
+     */
+    @Nullable Outcome refusalForStored(Session session, LockName name, Quota.Resource resource) {
+        return refusal(session, List.of(name), resource, any -> true);
+    }
+
+    /**
+     * Checks the quotas of the prefixes, then that of the client.
+     *
+     * @param addsToPrefix whether a name adds to the usage of its prefixes
+     */
+    private @Nullable Outcome refusal(
             Session session,
             List<LockName> names,
             Quota.Resource resource,
@@ -117,22 +124,22 @@ public final class Quotas {
         for (LockName name : names) {
             if (addsToPrefix.test(name)) {
                 for (Usage usage : locks.totals().prefixes().of(name)) {
-                    Outcome objection =
-                            objection(
+                    Outcome refusal =
+                            refusal(
                                     Quota.Scope.PREFIX,
                                     usage,
                                     resource,
                                     more.merge(usage.name(), 1, Integer::sum));
-                    if (objection != null) {
-                        return objection;
+                    if (refusal != null) {
+                        return refusal;
                     }
                 }
             }
         }
-        return objection(Quota.Scope.CLIENT, session.usage(), resource, names.size());
+        return refusal(Quota.Scope.CLIENT, session.usage(), resource, names.size());
     }
 
-    private @Nullable Outcome objection(
+    private @Nullable Outcome refusal(
             Quota.Scope scope, Usage usage, Quota.Resource resource, int more) {
         String why = table.objectionTo(scope, usage.name(), resource, usage.of(resource) + more);
         return why == null ? null : new Outcome.Refused(ErrorCode.LIMIT_REACHED, why);

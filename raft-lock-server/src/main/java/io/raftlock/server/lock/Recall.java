@@ -3,21 +3,21 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ProtocolLimits;
 
 /**
- * A hold is wanted back.
+ * A demand that a client give up a hold.
  *
- * @param number of its acquire
- * @param graceEndMillis on the cluster clock, if an operator frees the lock; 0 if somebody asks for
- *     a cached lock
- * @param isEnforced whether the cluster has ended the hold, which its client may not have heard
+ * @param number the request number of the hold's acquire
+ * @param graceEndMillis the cluster time at which the revocation grace period ends; 0 for an
+ *     ordinary recall of a cached lock
+ * @param isEnforced whether the cluster has ended the hold, which its client may not know yet
  */
 public record Recall(long number, long token, long graceEndMillis, boolean isEnforced) {
 
-    /** Whether an operator frees the lock. */
+    /** Whether this is a forced release. */
     public boolean isForced() {
         return graceEndMillis != 0;
     }
 
-    /** Returns when the cluster ends a hold that an operator frees, unless it is cached. */
+    /** Returns when a forced release ends the hold, unless the hold is cached. */
     long deadlineMillis() {
         return graceEndMillis + ProtocolLimits.FORCED_STOP_MILLIS;
     }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Leaves locks with their clients, and asks holders to give locks back. Owned by the state machine.
+ * Issues spare tokens for cached locks, recalls them, and applies forced releases. Owned by the
+ * state machine.
  */
 final class Recalls {
     private final Sessions sessions;
@@ -29,7 +30,9 @@ final class Recalls {
         this.reports = reports;
     }
 
-    /** The hold gets spare tokens when the entry ends, if its client caches the lock. */
+    /**
+     * Marks the hold to get spare tokens at the end of the entry, if its client caches the lock.
+     */
     void offerTokens(Claim claim) {
         if (claim.lock().terms().isCached()) {
             wantTokens.add(claim);
@@ -37,8 +40,9 @@ final class Recalls {
     }
 
     /**
-     * Hands out the rest of the entry's positions. Only holds that still stand get them: they are
-     * above every token of this entry. If others wait, only a proxy gets them, with a recall.
+     * Issues the entry's unused positions as spare tokens. These exceed every token of the entry,
+     * so only holds that still exist get them. If the lock has waiters, only a proxy gets them,
+     * along with a recall.
      */
     void entryEnded(SpareTokens spare, List<Notice> notices) {
         List<Notice> recalled = new ArrayList<>(0);
@@ -57,12 +61,12 @@ final class Recalls {
                 }
             }
         }
-        // Ahead of the grants, so that clients count their hand-offs from the first one on.
+        // Recalls precede the grants, so that clients count every hand-off.
         notices.addAll(0, recalled);
         wantTokens.clear();
     }
 
-    /** Returns the cached holds that are in the way of a request. */
+    /** Returns the cached holds that block a request. */
     List<Grant> cachedHolds(List<LockName> wanted) {
         if (locks.totals().cachedCount() == 0) {
             return List.of();
@@ -78,7 +82,7 @@ final class Recalls {
         return cached;
     }
 
-    /** Asks for the cached locks that somebody wants. */
+    /** Recalls those of the wanted locks that are cached. */
     void recall(List<LockName> wanted, List<Notice> notices) {
         for (Grant hold : cachedHolds(wanted)) {
             if (recallOf(hold.claim()) == null) {
@@ -87,7 +91,10 @@ final class Recalls {
         }
     }
 
-    /** Sets an end for holds and tells their holders. Repeated, it never puts the end off. */
+    /**
+     * Sets a deadline for the selected holds and notifies their holders. A repeat never postpones
+     * the deadline.
+     */
     Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
         if (force.graceMillis() < 0 || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
@@ -103,7 +110,7 @@ final class Recalls {
         for (Grant hold : holds) {
             reports.forcing(hold, force.reason());
             if (hold.isReservation()) {
-                // Without its secret or value, nobody can take it up or extend it, and so escape.
+                // Drop the secret or value, so that no take-up or extension evades the release.
                 locks.replace(hold, hold.revoked(graceEndMillis));
                 continue;
             }
@@ -111,7 +118,7 @@ final class Recalls {
             if (before == null || !before.isForced() || graceEndMillis < before.graceEndMillis()) {
                 Notice.HoldRecalled recalled = recall(hold, graceEndMillis, force.reason());
                 notices.add(recalled);
-                // A client that has not heard would go on taking its cached lock.
+                // A client that missed the recall would keep using its cached lock.
                 if (!hold.isCached()) {
                     endBy(hold, recalled.recall().deadlineMillis());
                 }

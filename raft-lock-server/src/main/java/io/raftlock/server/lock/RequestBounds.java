@@ -10,26 +10,28 @@ import io.raftlock.protocol.ProtocolLimits;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/** What an acquire can ask for. */
+/** Validates the arguments of lock requests. */
 final class RequestBounds {
     private RequestBounds() {}
 
-    /** Whether there are holds like the one that is asked for. */
-    static boolean hold(LockRequest lock) {
+    /** Whether the request's durations, mode and names form a valid combination. */
+    static boolean isValidRequest(LockRequest lock) {
         long maxHoldMillis = lock.maxHoldMillis();
         if (lock.terms().isCached()) {
-            return maxHoldMillis == 0 && isUsual(lock) && lock.mode().equals(LockMode.MUTEX);
+            return maxHoldMillis == 0
+                    && isSingleWithoutMinHold(lock)
+                    && lock.mode().equals(LockMode.MUTEX);
         }
-        return isDuration(maxHoldMillis) && (isUsual(lock) || hasValidTerms(lock));
+        return isDuration(maxHoldMillis) && (isSingleWithoutMinHold(lock) || hasValidTerms(lock));
     }
 
-    /** Whether the extra terms suit the lock. */
-    static boolean extras(LockRequest lock, ExtraTerms extras) {
+    /** Whether the extra terms are valid for the request. */
+    static boolean areValidExtras(LockRequest lock, ExtraTerms extras) {
         long handOff = extras.get(ExtraTerm.HAND_OFF);
         return handOff == 0 || (handOff == 1 && lock.terms().isCached());
     }
 
-    private static boolean isUsual(LockRequest lock) {
+    private static boolean isSingleWithoutMinHold(LockRequest lock) {
         return lock.terms().minHoldMillis() == 0 && !lock.isSet();
     }
 
@@ -44,7 +46,7 @@ final class RequestBounds {
         return isMinValid && (!lock.isSet() || isValidSet(lock));
     }
 
-    /** Whether a semaphore can have so many permits, or a latch such a count. */
+    /** Whether this is a valid number of semaphore permits or a valid latch count. */
     static boolean isCount(int count) {
         return count > 0 && count <= LockMode.MAX_PERMITS;
     }
@@ -60,7 +62,7 @@ final class RequestBounds {
                 && new LinkedHashSet<>(names).size() == names.size();
     }
 
-    /** Whether the lock can stay taken when its hold has ended. Only a single mutex can. */
+    /** Whether the hold can become a reservation. Only that of a single mutex can. */
     static boolean canBeReserved(LockRequest lock) {
         return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
     }

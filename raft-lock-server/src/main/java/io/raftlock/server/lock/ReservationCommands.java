@@ -5,7 +5,7 @@ import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 
-/** Carries out the commands that detach holds and take them up. Owned by the state machine. */
+/** Applies the commands that detach holds and take them up. Owned by the state machine. */
 final class ReservationCommands {
     private final Locks locks;
     private final Quotas quotas;
@@ -41,13 +41,14 @@ final class ReservationCommands {
         long untilMillis = Math.max(hold.minEndMillis(), clockMillis + reservedMillis);
         claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
         session.remove(hold.claim());
-        locks.replace(hold, hold.reserved(untilMillis, detach.secret(), claims.charged(session)));
+        locks.replace(
+                hold, hold.reserved(untilMillis, detach.secret(), claims.chargedClient(session)));
         return new Outcome.Granted(hold.token(), untilMillis);
     }
 
     Outcome takeUp(LogPosition at, Session session, Request.TakeUp takeUp) {
         LockRequest wanted = takeUp.lock();
-        if (!RequestBounds.hold(wanted)
+        if (!RequestBounds.isValidRequest(wanted)
                 || !RequestBounds.canBeReserved(wanted)
                 || takeUp.secret() == 0) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
@@ -64,7 +65,7 @@ final class ReservationCommands {
         // A client's own reservation counts against its quota already.
         String client = reserved.toEntry().client();
         boolean isOwn = !client.isEmpty() && client.equals(session.usage().name());
-        Outcome overQuota = isOwn ? null : quotas.objectionToLocks(session, claim);
+        Outcome overQuota = isOwn ? null : quotas.refusalForLocks(session, claim);
         if (overQuota != null) {
             return overQuota;
         }
@@ -75,7 +76,10 @@ final class ReservationCommands {
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    /** A restore gives a reservation another token, which its owner does not know. */
+    /**
+     * Returns the token to look up. A restore gives a reservation a new token, which its owner does
+     * not know.
+     */
     private long reservedToken(Request.TakeUp takeUp) {
         Lock lock = locks.find(takeUp.lock().name());
         Grant hold = lock == null ? null : lock.oldestGrant();

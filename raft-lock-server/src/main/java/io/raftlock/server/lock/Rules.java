@@ -20,7 +20,7 @@ final class Rules {
         format = newFormat;
     }
 
-    /** Whether the rules of format 6 apply. {@link Format6Migration} brings the state in line. */
+    /** Whether the rules of format 6 apply. {@link Format6Migration} adapts the state to them. */
     boolean isFormat6() {
         return format >= Snapshot.LIFETIMES_FORMAT;
     }
@@ -40,21 +40,25 @@ final class Rules {
     }
 
     /** Before format 6, a hold blocks requests until the leader proposes its expiry. */
-    boolean endsExpiredHoldsOnContact() {
+    boolean expiresHoldsOnAccess() {
         return isFormat6();
     }
 
-    /** Before format 6, nobody passes a set, and {@link LegacyDeadlocks} does the search. */
+    /**
+     * Before format 6, no request bypasses a set, and {@link LegacyDeadlocks} detects deadlocks.
+     */
     boolean letsHoldersPassSets() {
         return isFormat6();
     }
 
-    /** In format 6, {@link LegacySetPasses} bounds the passes, and Redis clients never pass. */
+    /**
+     * In format 6, {@link LegacySetPasses} bounds bypasses, and Redis clients never bypass a set.
+     */
     boolean passesSetsByCaller() {
         return isFormat7();
     }
 
-    /** In format 6, the limit on expiries is the grace period, so a restore need not know them. */
+    /** In format 6, the maximum TTL is the restore grace period, so actual TTLs are not tracked. */
     boolean tracksLongestExpiry() {
         return isFormat7();
     }
@@ -100,7 +104,7 @@ final class Rules {
         return isFormat6();
     }
 
-    /** Before format 6, the text of a deadlock has a gap where a client has no name. */
+    /** Before format 6, a deadlock message leaves a blank for an unnamed client. */
     boolean describesUnnamedClients() {
         return isFormat6();
     }

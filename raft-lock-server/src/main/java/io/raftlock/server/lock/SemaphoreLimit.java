@@ -3,14 +3,14 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.LockName;
 
 /**
- * The number of permits that was set for a semaphore while the cluster ran.
+ * The permit count of a resized semaphore.
  *
- * @param client that first set it; empty if that was before format 6
+ * @param client the client that first set it; empty if that was before format 6
  * @param deadlineMillis when it is deleted, on the cluster clock; 0 for never
  */
 public record SemaphoreLimit(LockName name, int permits, String client, long deadlineMillis) {
 
-    /** Makes a limit as the formats before 6 have it. */
+    /** Creates a limit without a client or deadline, as before format 6. */
     public SemaphoreLimit(LockName name, int permits) {
         this(name, permits, "", 0);
     }

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * The numbers of permits that were set for semaphores while the cluster ran. They take the place of
- * what clients declare, and stay when nobody uses the semaphore.
+ * The permit counts of resized semaphores. They override the counts that clients declare, and
+ * persist while the semaphore is unused.
  */
 final class SemaphoreLimits {
     private final LinkedHashMap<LockName, SemaphoreLimit> byName = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ final class SemaphoreLimits {
         return byName.isEmpty() ? null : byName.get(name);
     }
 
-    /** Returns the permits of a semaphore for which a client declares so many. */
+    /** Returns the semaphore's resized permit count, or {@code declared} if it has none. */
     int limitOf(LockName name, int declared) {
         SemaphoreLimit limit = find(name);
         return limit == null ? declared : limit.permits();

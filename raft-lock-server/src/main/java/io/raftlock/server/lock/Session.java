@@ -37,7 +37,7 @@ final class Session {
     private final BlockedOwners blocked;
     private long lastCommand;
 
-    /** When the TTL ends on the cluster clock, by its checkpoint; 0 without one. */
+    /** The checkpointed end of the TTL on the cluster clock; 0 without a checkpoint. */
     private long deadlineMillis;
 
     /** Sets, not maps by number: a boxed key would add 24 bytes to each of millions of claims. */
@@ -117,7 +117,7 @@ final class Session {
         return lastCommand;
     }
 
-    /** A command proves that the session is alive: its TTL starts again. */
+    /** Restarts the TTL, since a command proves that the session is alive. */
     void touch(LogPosition at) {
         lastCommand = at.value();
         deadlineMillis = 0;
@@ -206,12 +206,12 @@ final class Session {
         return holdsByOwner.hasAny(claim);
     }
 
-    /** Returns a copy, in the order of the requests. */
+    /** Returns a copy of the holds, in request order. */
     List<Claim> holds() {
         return List.copyOf(holds);
     }
 
-    /** Returns a copy, in the order of the requests. */
+    /** Returns a copy of the waits, in request order. */
     List<Claim> waits() {
         return List.copyOf(waits);
     }
@@ -228,22 +228,22 @@ final class Session {
     }
 
     /**
-     * Returns the request number after which waits may keep this hold from ending: its own, since a
-     * caller that has it can only make later requests. But a caller can also wait behind a proxy of
-     * any age, and so for whatever that waits for.
+     * Returns the request number above which a wait may delay the release of this hold. Normally
+     * that is the hold's own number, since its caller can only make later requests. It is 0 if the
+     * session has proxies, because the caller may be queued behind a proxy of any age.
      */
     long blockedAfter(Claim hold) {
         return proxies > 0 ? 0 : hold.number();
     }
 
     /** Whether the request's caller is known to hold a lock. */
-    boolean isOfAnyHolder(Claim request) {
+    boolean callerHoldsAnyLock(Claim request) {
         return request.nestedIn() != 0
                 || !request.lock().terms().inUse().isEmpty()
                 || hasHolds(request);
     }
 
-    /** Whether the request was made within that hold, directly or through other holds. */
+    /** Whether the request is nested in the hold, directly or through other holds. */
     boolean isNested(Claim request, Grant hold, WorkBudget.Search search) {
         Claim inner = request;
         for (int depth = 0; depth < ProtocolLimits.MAX_LOCKS_IN_SET; depth++) {
@@ -260,11 +260,14 @@ final class Session {
     }
 
     /** Whether a node has opened it for callers of its Redis port. */
-    boolean isOfRedisPort() {
+    boolean isRedisSession() {
         return metadata.name().equals(KeyLimits.CLIENT_NAME);
     }
 
-    /** Returns a view of the waits with a number above the first, up to the last. */
+    /**
+     * Returns a view of the waits numbered from {@code after}, exclusive, to {@code upTo},
+     * inclusive.
+     */
     Collection<Claim> waitsBetween(long after, long upTo) {
         return waits.subSet(key(after), false, key(upTo), true);
     }

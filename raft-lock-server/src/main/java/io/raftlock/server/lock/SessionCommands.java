@@ -9,7 +9,7 @@ import io.raftlock.protocol.UserChange;
 
 import java.util.List;
 
-/** Carries out the commands that open, time and end sessions. Owned by the state machine. */
+/** Applies the commands that open, checkpoint and end sessions. Owned by the state machine. */
 final class SessionCommands {
     private final Sessions sessions;
     private final Access access;
@@ -17,7 +17,7 @@ final class SessionCommands {
     private final Claims claims;
     private final Rules rules;
 
-    /** Added to the id of every session and user. */
+    /** Offsets the id of every session and user. */
     private final Epoch epoch;
 
     private long clockMillis;
@@ -55,7 +55,7 @@ final class SessionCommands {
             return new Outcome.Refused(ErrorCode.INVALID_TTL);
         }
         if (access.find(open.user()) == null) {
-            // The user was withdrawn while the command was on its way.
+            // The user was removed or renewed while the command was in flight.
             return new Outcome.Refused(ErrorCode.DENIED);
         }
         if (isInGracePeriod) {
@@ -65,7 +65,7 @@ final class SessionCommands {
             return new Outcome.Refused(ErrorCode.TOO_MANY_SESSIONS);
         }
         String client = access.clientName(open.user(), open.metadata());
-        Outcome overQuota = quotas.objectionToSession(client);
+        Outcome overQuota = quotas.refusalForSession(client);
         if (overQuota != null) {
             return overQuota;
         }
@@ -127,7 +127,9 @@ final class SessionCommands {
         return new Outcome.Done();
     }
 
-    /** A session belongs to a user at any time, so it ends with its user. */
+    /**
+     * Applies a user change. Every session must have a valid user, so it ends when its user does.
+     */
     Outcome changeUser(LogPosition at, Command.ChangeUser command) {
         UserChange change = command.change();
         User before = access.find(change.name());
@@ -155,7 +157,10 @@ final class SessionCommands {
         }
     }
 
-    /** With a session the cluster serves already, and its holders would gain nothing. */
+    /**
+     * Restarts the restore grace period. Once a session is open, the cluster is already serving,
+     * and a restart would protect no holder.
+     */
     Outcome restartGrace(LogPosition at, Command.RestartGrace restart) {
         if (!epoch.isRestored() || sessions.size() > 0) {
             return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);

@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The recalls of one session's holds. They are state, so that each leader can repeat them. */
+/** The recalls of one session's holds. They are replicated, so that any leader can repeat them. */
 final class SessionRecalls {
-    /** As many fit into the answer to a keep-alive, of those that are open and of the enforced. */
-    static final int MAX_TOLD = InternalLimits.FORCED_RELEASES_KEPT;
+    /** The maximum number of open recalls, and of enforced ones, in a keep-alive response. */
+    static final int MAX_PER_KEEP_ALIVE = InternalLimits.FORCED_RELEASES_KEPT;
 
     private final TreeMap<Long, Recall> open = new TreeMap<>();
 
-    /** The last ones, the oldest first. */
+    /** The most recently enforced recalls, oldest first. */
     private final List<Recall> enforced = new ArrayList<>();
 
     private Footprint footprint = new Footprint();
 
-    /** Returns the recall of a hold that stands, or null. */
+    /** Returns the recall of a current hold, or null. */
     @Nullable Recall of(long number) {
         return open.isEmpty() ? null : open.get(number);
     }
 
-    /** Returns the recall of a hold that an operator frees, or null. */
+    /** Returns the hold's recall if it is a forced release, or else null. */
     @Nullable Recall forced(long number) {
         Recall recall = of(number);
         return recall != null && recall.isForced() ? recall : null;
@@ -38,7 +38,7 @@ final class SessionRecalls {
             return;
         }
         enforced.add(recall);
-        if (enforced.size() > MAX_TOLD) {
+        if (enforced.size() > MAX_PER_KEEP_ALIVE) {
             enforced.remove(0);
         } else {
             footprint.add(Footprint.RECALL_BYTES);
@@ -51,8 +51,8 @@ final class SessionRecalls {
         }
     }
 
-    /** Counts the recalls, and all later ones, in the footprint of the whole state. */
-    void countIn(Footprint total) {
+    /** Charges current and future recalls to the given footprint. */
+    void chargeTo(Footprint total) {
         total.add(footprint.bytes());
         footprint = total;
     }
@@ -65,9 +65,9 @@ final class SessionRecalls {
     }
 
     /**
-     * Returns what a keep-alive repeats.
+     * Returns the recalls to repeat in a keep-alive response.
      *
-     * @param turn any number; it chooses among the open ones if they are too many
+     * @param turn any number; selects the page of open recalls if there are several
      */
     List<Recall> toTell(long turn, long pageSize) {
         if (open.isEmpty() && enforced.isEmpty()) {

@@ -9,11 +9,12 @@ import java.util.List;
 /**
  * A session at one position of the log. What it holds and waits for is in the locks' records.
  *
- * @param user id of the user that opened it
- * @param lastCommand position of the last command that came from the session
- * @param deadlineMillis when the TTL ends on the cluster clock, by its checkpoint; 0 without one
- * @param answeredUpTo the client has the answers of its requests up to this number
- * @param answers to the requests above that number, in the order of their numbers
+ * @param user the id of the user that opened it
+ * @param lastCommand the position of the last command that came from the session
+ * @param deadlineMillis the checkpointed end of the TTL on the cluster clock; 0 without a
+ *     checkpoint
+ * @param answeredUpTo the request number up to which the client has acknowledged all answers
+ * @param answers the answers to the requests above that number, in the order of their numbers
  */
 public record SessionRecord(
         SessionId id,
@@ -27,7 +28,7 @@ public record SessionRecord(
         List<Answer> answers,
         List<Recall> recalls) {
 
-    /** Makes the record of a session whose client has shown no credentials. */
+    /** Creates the record of an unauthenticated session. */
     public SessionRecord(
             SessionId id,
             SessionSecret secret,

@@ -18,7 +18,7 @@ public final class SessionRequests {
         return find(id).map(session -> session.claim(number));
     }
 
-    /** Returns the recall of a hold that stands. */
+    /** Returns the recall of a current hold. */
     public Optional<Recall> recall(SessionId id, long number) {
         return find(id).map(session -> session.recalls().of(number));
     }
@@ -28,7 +28,7 @@ public final class SessionRequests {
         return sessions.all().stream().flatMap(session -> session.claimsFrom(number)).toList();
     }
 
-    /** Whether a command with this number would be carried out, and not answered as a repeat. */
+    /** Whether a command with this number would be applied rather than treated as a retry. */
     public boolean isUnused(SessionId id, long number) {
         return find(id).filter(session -> session.requests().answerTo(number) == null).isPresent();
     }

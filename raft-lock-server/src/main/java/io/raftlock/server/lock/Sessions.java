@@ -26,7 +26,7 @@ final class Sessions {
     private final ClientUsage clients;
     private final Footprint footprint;
 
-    /** For lists in pages. Commands find their sessions faster by hash. */
+    /** Used for paged listings. Commands use the faster hash lookup. */
     private final TreeMap<SessionId, Session> sorted = new TreeMap<>();
 
     private int checkpoints;
@@ -88,15 +88,15 @@ final class Sessions {
 
     void add(Session session) {
         sorted.put(session.id(), session);
-        if (session.isOfRedisPort()) {
+        if (session.isRedisSession()) {
             byRedisUser
                     .computeIfAbsent(session.usage().name(), any -> new LinkedHashSet<>())
                     .add(session);
         }
         byUser.computeIfAbsent(session.user(), any -> new LinkedHashSet<>()).add(session);
         footprint.add(Footprint.ofSession(session.metadata()));
-        session.requests().countIn(footprint);
-        session.recalls().countIn(footprint);
+        session.requests().chargeTo(footprint);
+        session.recalls().chargeTo(footprint);
         checkpoints += session.hasCheckpoint() ? 1 : 0;
         Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
         Invariant.check(bySecret.put(session.secret(), session) == null, "a secret is used once");
@@ -118,12 +118,12 @@ final class Sessions {
         clients.add(session.usage().name(), Quota.Resource.SESSIONS, -1);
     }
 
-    /** Returns a copy of the user's sessions, the oldest first. */
+    /** Returns a copy of the user's sessions, oldest first. */
     List<Session> ofUser(long user) {
         return List.copyOf(byUser.getOrDefault(user, Set.of()));
     }
 
-    /** Returns the sessions that the Redis ports have for this client, the oldest first. */
+    /** Returns the sessions that the Redis ports have for this client, oldest first. */
     Collection<Session> ofRedisUser(String client) {
         return byRedisUser.getOrDefault(client, Set.of());
     }
@@ -132,7 +132,7 @@ final class Sessions {
         return byId.values();
     }
 
-    boolean haveCheckpoints() {
+    boolean hasCheckpoints() {
         return checkpoints > 0;
     }
 

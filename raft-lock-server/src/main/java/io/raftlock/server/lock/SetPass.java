@@ -3,12 +3,12 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.SessionId;
 
 /**
- * How a waiting set has been passed; see {@link SetRounds}, and {@link LegacySetPasses} for format
+ * The bypass state of a waiting set; see {@link SetRounds}, and {@link LegacySetPasses} for format
  * 6.
  *
- * @param number of the set's acquire in its session
+ * @param number the number of the set's acquire in its session
  * @param roundToken holds with a lower token are older than the current round; 0 during a pause
- * @param passedLocks a bit for each of the set's locks whose hold admits no further request
+ * @param passedLocks a bit for each of the set's locks whose hold allows no further bypass
  * @param pauseMillis the length of the latest pause
  * @param lastPassMillis when the round or the pause began, on the cluster clock
  */

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The records of the waiting sets that have been passed. */
+/** The state of each waiting set that has been bypassed. */
 final class SetPasses {
 
     private record Key(SessionId session, long number) {

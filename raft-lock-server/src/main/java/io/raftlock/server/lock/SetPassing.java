@@ -10,15 +10,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets a claim pass the sets that wait for its own holder. Owned by the state machine.
+ * Lets a claim bypass the lock sets that are waiting for its caller. Owned by the state machine.
  *
- * <p>A waiting set keeps its free locks from others, so that it does not starve. A caller that
- * holds one of the set's locks and then asks for another would wait for ever, even if everybody
- * locks in a fixed order. Such a claim is granted as soon as its locks are free, if each set that
- * is first in their queues waits for it, directly or through others. Queues are never reordered.
+ * <p>To avoid starvation, a waiting set keeps later requests from acquiring its free locks. A
+ * caller that holds one of the set's locks and requests another would then wait forever, even if
+ * all callers lock in a fixed order. Such a claim is granted as soon as its locks are free,
+ * provided that every set at the head of their queues waits for it, directly or indirectly. Queues
+ * are never reordered.
  *
- * <p>A short search runs whenever a wait begins or a set keeps a lock free. What it misses, and
- * what {@link SetRounds} puts off, is found by a longer one that the leader's stamps repeat.
+ * <p>A short search runs whenever a wait begins or a set keeps a lock free. The leader's stamps
+ * trigger a longer, periodic <i>review</i>, which finds what the short search missed and what
+ * {@link SetRounds} postponed.
  */
 final class SetPassing {
     private static final int SHORT_SEARCH_STEPS = 512;
@@ -59,12 +61,12 @@ final class SetPassing {
         reviewedUpTo = saved.reviewedUpTo();
     }
 
-    /** Whether a new claim passes the sets that keep its locks. If so, it has to be granted. */
+    /** Whether a new claim bypasses the sets that block it. If so, the caller must grant it. */
     boolean passes(LogPosition at, Claim claim) {
         return passes(at, claim, budget.search(SHORT_SEARCH_STEPS));
     }
 
-    /** Whether a key may take a free lock that a set keeps. */
+    /** Whether a key transaction may take a free lock that a set is waiting for. */
     boolean passes(LogPosition at, Request.Transact request, LockName name) {
         Lock lock = locks.find(name);
         return rules.passesSetsByCaller()
@@ -78,7 +80,7 @@ final class SetPassing {
                                 new LockRequest(name, request.number(), 0, "")));
     }
 
-    /** Grants the waiters that may pass after a command. */
+    /** Grants the waiters that the last command has made eligible to bypass a set. */
     void afterCommand(LogPosition at) {
         for (Claim wait : locks.takeNewlyBlocked()) {
             if (!locks.keptFree().isEmpty()) {
@@ -91,7 +93,7 @@ final class SetPassing {
         return !locks.keptFree().isEmpty() && clockMillis >= reviewMillis;
     }
 
-    /** Reviews the next of the locks that sets keep from other waiters. */
+    /** Continues the review of the locks that sets keep free, if it is due. */
     void reviewIfDue(LogPosition at) {
         if (!isReviewDue(claims.clockMillis())) {
             return;
@@ -133,9 +135,10 @@ final class SetPassing {
     }
 
     /**
-     * Returns the waits that the claim waits for, and that only sets keep from their locks. The
-     * first varies with the position, or callers could take turns for ever. Three times in four it
-     * is one of the latest, as callers that hold nothing have mostly waited longer.
+     * Returns the waiters that the claim depends on and that are blocked only by sets. Which one
+     * comes first varies with the log position, because in a fixed order callers could take turns
+     * forever. Three times out of four it is one of the newest, as callers that hold nothing have
+     * usually waited longer.
      */
     private List<Claim> candidates(LogPosition at, Claim from, WorkBudget.Search search) {
         List<Claim> found = new ArrayList<>();
@@ -161,13 +164,13 @@ final class SetPassing {
         return found;
     }
 
-    /** Decides whether the claim passes, and records it with the sets if it does. */
+    /** Decides whether the claim bypasses the sets ahead of it, and if so updates their state. */
     private boolean passes(LogPosition at, Claim claim, WorkBudget.Search search) {
         if (!rules.passesSetsByCaller()) {
             return legacy.passes(at, claim, search);
         }
         Session session = sessions.get(claim.session());
-        if (session.holdCount() == 0 && !session.isOfRedisPort()) {
+        if (session.holdCount() == 0 && !session.isRedisSession()) {
             return false;
         }
         List<SetPass> passed = new ArrayList<>();
@@ -182,7 +185,7 @@ final class SetPassing {
                             claims.tokenAt(at),
                             claims.clockMillis(),
                             () ->
-                                    session.isOfAnyHolder(claim)
+                                    session.callerHoldsAnyLock(claim)
                                             && queues.waitsFor(set, claim, search, Scope.CALLER));
             if (pass == null) {
                 reviewBy(rounds.pause(set, claims.clockMillis()));

@@ -6,7 +6,7 @@ import io.raftlock.server.lock.WaitWalk.Scope;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the sets that keep a claim from its locks, and whom those sets wait for. */
+/** Finds the sets that block a claim, and what those sets are waiting for. */
 final class SetQueues {
     private final Sessions sessions;
     private final Locks locks;
@@ -21,9 +21,7 @@ final class SetQueues {
         return session != null && session.isWaiting(claim.number());
     }
 
-    /**
-     * Returns the sets that are first for the claim's locks; none if anything else is in its way.
-     */
+    /** Returns the sets at the head of the claim's queues; none if anything else blocks it. */
     Set<Claim> setsAhead(Claim claim, WorkBudget.Search search) {
         Set<Claim> sets = new TreeSet<>(Claim.ORDER);
         for (LockName name : claim.names()) {

@@ -11,13 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides when a request passes a set that waits for its session, but perhaps not for its caller.
- * Owned by the state machine.
+ * Decides when a request may bypass a set that waits for its session, but perhaps not for its
+ * caller. Owned by the state machine.
  *
- * <p>Such requests pass in rounds that must come to an end: see {@link #admits}. If the set still
- * waits after a pause, one of its blockers may need another lock, so a new round begins. Pauses
- * grow until they outlast holds that merely overlap. They grow by the time for which callers are
- * seen to work, so time in which nobody works does not compound.
+ * <p>Such requests bypass the set in rounds that are guaranteed to end: see {@link #admits}. If the
+ * set is still waiting after a pause, one of its blockers may need another lock, so a new round
+ * begins. Pauses grow until they outlast holds that merely overlap. They grow with the time that
+ * callers are seen to work, so idle time does not compound.
  */
 final class SetRounds {
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -34,9 +34,9 @@ final class SetRounds {
     }
 
     /**
-     * Returns the set's record after the claim has passed it, or null if it has to wait.
+     * Returns the set's state after the claim bypasses it, or null if the claim has to wait.
      *
-     * @param token that the claim would get
+     * @param token the token that the claim would get
      * @param waitsForCaller whether the set is known to wait for the claim's caller
      */
     @Nullable SetPass afterPass(
@@ -67,7 +67,10 @@ final class SetRounds {
                 : null;
     }
 
-    /** A request has to wait. Begins the pause if it is the first, and returns when that ends. */
+    /**
+     * Starts a pause for a request that has to wait, unless one has begun, and returns when it
+     * ends.
+     */
     long pause(Claim set, long clockMillis) {
         SetPass round = locks.passes().of(set);
         if (round == null || round.roundToken() != PAUSED) {
@@ -90,7 +93,10 @@ final class SetRounds {
         return endMillis(round);
     }
 
-    /** A hold is about to end. If it has lasted into a pause, its caller was working until now. */
+    /**
+     * Called before a hold ends. If the hold has lasted into a pause, its caller was still working,
+     * so the pause is extended.
+     */
     void holdEnds(Claim claim, long clockMillis) {
         Grant hold = locks.passes().isEmpty() ? null : locks.grantOf(claim);
         if (hold == null) {
@@ -119,8 +125,9 @@ final class SetRounds {
     }
 
     /**
-     * Name order lets callers finish who follow it, but lets others begin anew. Which kind they are
-     * is unknown, so it is switched off and on with each doubling of the pause.
+     * Whether the next round allows bypasses in name order. These let callers that lock in that
+     * order finish, but let others start over. The cluster cannot tell the two apart, so the rule
+     * is toggled each time the pause doubles.
      */
     private static boolean triesNameOrder(SetPass pause) {
         return Long.numberOfLeadingZeros(pause.pauseMillis()) % 2 == 0;
@@ -131,9 +138,9 @@ final class SetRounds {
     }
 
     /**
-     * Whether the set could not be granted anyway, because of an earlier waiter or a hold from
-     * before the round. Or whether the wanted locks sort after one whose hold was admitted like
-     * this, which is all that callers need who lock in name order.
+     * Whether the current round allows a bypass. It does if an earlier waiter or a hold from before
+     * the round blocks the set anyway. It also does if the wanted locks sort after one whose hold
+     * was admitted in this way, which suffices for callers that lock in name order.
      */
     private boolean admits(SetPass round, Claim set, int wanted, boolean isNew) {
         List<LockName> names = set.names();
@@ -158,8 +165,9 @@ final class SetRounds {
     }
 
     /**
-     * The first round lasts as long as the holds from before it. A later one is for the caller
-     * whose request began it, whose further requests can only be new ones.
+     * Whether the hold keeps the round open. The first round lasts as long as the holds that
+     * predate it. A later round serves the caller whose request began it, so it admits only new
+     * requests.
      */
     private static boolean keepsOpen(SetPass round, Grant hold, boolean isNew) {
         return round.pauseMillis() == 0

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The holds of a lock that can have several, in the order of the log, and the reader that waits to
- * become the writer.
+ * The holds of a shared lock in log order, and any pending upgrade from read to write.
  *
- * <p>Shared with snapshots and changed like a {@link FairQueue}: the methods that change it return
- * the one to go on with.
+ * <p>Shared with snapshots and copied on write like a {@link FairQueue}: mutators return the
+ * instance to use from then on.
  */
 final class SharedHolds {
     private final LockMode.Kind kind;
@@ -23,12 +22,12 @@ final class SharedHolds {
     private final boolean isLimitInherited;
 
     private final long generation;
-    private final LinkedHashMap<Key, HoldIndex.Aged> grants;
+    private final LinkedHashMap<Key, HoldIndex.Sequenced> grants;
     private final HoldIndex index;
     private final @Nullable Claim upgrade;
     private int permits;
 
-    /** An owner has one hold, or a reader's and the writer's. */
+    /** Identifies a hold. An owner has one hold, or both a read hold and a write hold. */
     private record Key(Owner owner, boolean isWriter) implements Comparable<Key> {
         static Key of(Claim claim) {
             return new Key(claim.owner(), claim.lock().mode().equals(LockMode.WRITE));
@@ -42,9 +41,9 @@ final class SharedHolds {
     }
 
     /**
-     * Makes holds that are empty.
+     * Creates an instance without holds.
      *
-     * @param limit permits that the lock has
+     * @param limit the lock's total number of permits
      */
     SharedHolds(LockMode.Kind kind, int limit, long generation) {
         this.kind = kind;
@@ -57,7 +56,7 @@ final class SharedHolds {
     }
 
     /**
-     * Makes the next version. It shares the holds with the older one if that has its generation.
+     * Creates the next version, which shares the older one's map if their generations are equal.
      */
     private SharedHolds(
             SharedHolds older,
@@ -75,7 +74,7 @@ final class SharedHolds {
         permits = older.permits;
     }
 
-    private SharedHolds in(long current) {
+    private SharedHolds writableIn(long current) {
         return current == generation
                 ? this
                 : new SharedHolds(this, current, limit, isLimitInherited, upgrade);
@@ -93,7 +92,7 @@ final class SharedHolds {
         return kind;
     }
 
-    /** Returns how many permits the lock has. */
+    /** Returns the lock's total number of permits. */
     int limit() {
         return limit;
     }
@@ -111,7 +110,7 @@ final class SharedHolds {
     }
 
     Stream<Grant> stream() {
-        return grants.values().stream().map(HoldIndex.Aged::hold);
+        return grants.values().stream().map(HoldIndex.Sequenced::hold);
     }
 
     /** Returns the hold that began first, or null if there is none. */
@@ -130,16 +129,16 @@ final class SharedHolds {
         return holdOf(grants.get(new Key(owner, isWriter)));
     }
 
-    private static @Nullable Grant holdOf(HoldIndex.@Nullable Aged aged) {
-        return aged == null ? null : aged.hold();
+    private static @Nullable Grant holdOf(HoldIndex.@Nullable Sequenced sequenced) {
+        return sequenced == null ? null : sequenced.hold();
     }
 
-    /** Returns how many permits all holds have together. */
+    /** Returns the number of permits held. */
     int permits() {
         return permits;
     }
 
-    /** Returns how many permits the owner's holds have. */
+    /** Returns the number of permits held by the owner. */
     int permitsOf(Owner owner) {
         return permits(of(owner, false)) + permits(of(owner, true));
     }
@@ -148,24 +147,24 @@ final class SharedHolds {
         return grant == null ? 0 : grant.claim().lock().mode().permits();
     }
 
-    /** Returns the reader that waits to become the writer, or null. */
+    /** Returns the pending upgrade from read to write, or null. */
     @Nullable Claim upgrade() {
         return upgrade;
     }
 
-    /** Returns the holds with this one, in place of the one that its claim had before. */
+    /** Returns a version with this hold, which replaces any previous hold of its claim. */
     SharedHolds with(Grant grant, long currentGeneration) {
-        SharedHolds holds = in(currentGeneration);
+        SharedHolds holds = writableIn(currentGeneration);
         Key key = Key.of(grant.claim());
-        HoldIndex.Aged before = holds.grants.get(key);
+        HoldIndex.Sequenced before = holds.grants.get(key);
         holds.grants.put(key, index.add(grant, before));
         holds.permits += permits(grant) - permits(holdOf(before));
         return holds;
     }
 
     SharedHolds without(Claim claim, long currentGeneration) {
-        SharedHolds holds = in(currentGeneration);
-        HoldIndex.Aged removed = holds.grants.remove(Key.of(claim));
+        SharedHolds holds = writableIn(currentGeneration);
+        HoldIndex.Sequenced removed = holds.grants.remove(Key.of(claim));
         if (removed == null) {
             throw new IllegalStateException("invariant broken: a hold is known");
         }
@@ -175,12 +174,12 @@ final class SharedHolds {
         return holds;
     }
 
-    /** Returns the same holds with another reader that waits to become the writer, or with none. */
+    /** Returns a version with the given pending upgrade, or with none. */
     SharedHolds withUpgrade(@Nullable Claim claim) {
         return new SharedHolds(this, generation, limit, isLimitInherited, claim);
     }
 
-    /** Returns the same holds of a lock with another number of permits. */
+    /** Returns a version with the given total number of permits. */
     SharedHolds withLimit(int permitsOfLock, boolean isInherited) {
         return new SharedHolds(this, generation, permitsOfLock, isInherited, upgrade);
     }

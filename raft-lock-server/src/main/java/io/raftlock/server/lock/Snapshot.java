@@ -8,13 +8,14 @@ import java.util.List;
  * The whole state at one position of the log. Immutable. Sessions and locks are in the order in
  * which the log created them, so equal states give equal snapshots.
  *
- * @param epochBase added to every token and every session's id
- * @param graceEndMillis on the cluster clock: until then no session is opened, since holders of
- *     before a restore may still rely on their locks; 0 for a cluster that was never restored
+ * @param epochBase the offset added to every token and session id
+ * @param graceEndMillis the cluster time at which the restore grace period ends; 0 if the cluster
+ *     was never restored. No session is opened until then, since holders from before the restore
+ *     may still rely on their locks
  * @param format the newest format of entries and snapshots that all members can read
- * @param users in the order of their names
- * @param limits numbers of permits that were set while the cluster ran
- * @param locks whose records may be made anew on each read
+ * @param users the users in name order
+ * @param limits the permit counts of resized semaphores
+ * @param locks the locks; the list may create a new record on each access
  */
 public record Snapshot(
         long appliedIndex,
@@ -35,12 +36,10 @@ public record Snapshot(
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
 
-    /** The format that added the membership and the grace period. */
+    /** The format that added the membership and the restore grace period. */
     public static final int MEMBERSHIP_FORMAT = 3;
 
-    /**
-     * The format that added users, kinds of locks beside the mutex, and holds that are extended.
-     */
+    /** The format that added users, lock kinds other than the mutex, and hold extensions. */
     public static final int KINDS_FORMAT = 4;
 
     /** The format that added cached locks, forced release and quotas. */
@@ -53,14 +52,16 @@ public record Snapshot(
 
     /**
      * The format that added nested acquires, the rules of {@link SetRounds}, the commands for the
-     * history, and the versions and grace period of keys.
+     * history, and the versions and restore grace period of keys.
      */
     public static final int NESTING_FORMAT = 7;
 
     /** The state before the first entry. */
     public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
 
-    /** Makes a snapshot of a cluster that was never restored and does not know its members yet. */
+    /**
+     * Creates a snapshot of a cluster that was never restored and does not know its members yet.
+     */
     public Snapshot(
             long appliedIndex,
             long clockMillis,
@@ -71,10 +72,7 @@ public record Snapshot(
         this(appliedIndex, clockMillis, epochBase, 0, format, Membership.UNKNOWN, sessions, locks);
     }
 
-    /**
-     * Makes a snapshot of a cluster without users, whose semaphores have the permits that clients
-     * say.
-     */
+    /** Creates a snapshot without users, quotas, resized semaphores or latches. */
     public Snapshot(
             long appliedIndex,
             long clockMillis,
@@ -99,7 +97,7 @@ public record Snapshot(
                 locks);
     }
 
-    /** Makes a snapshot without deferred work, of a cluster that has never served a key. */
+    /** Creates a snapshot without deferred work, of a cluster that has never served a key. */
     public Snapshot(
             long appliedIndex,
             long clockMillis,
@@ -130,7 +128,7 @@ public record Snapshot(
                 KeyLimits.NONE);
     }
 
-    /** Returns a number that no token is above that was granted up to here. */
+    /** Returns an upper bound on all tokens granted up to this snapshot. */
     public long highestToken() {
         return epochBase + LogPosition.of(appliedIndex, LogPosition.MAX_BATCH - 1).value();
     }

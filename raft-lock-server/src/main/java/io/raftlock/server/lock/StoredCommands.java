@@ -10,8 +10,8 @@ import io.raftlock.protocol.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the commands for latches and resized semaphores, and ends these when their lifetime
- * is over. Owned by the state machine.
+ * Applies the commands for latches and resized semaphores, and deletes both when their lifetime
+ * ends. Owned by the state machine.
  */
 final class StoredCommands {
     private final Locks locks;
@@ -45,28 +45,28 @@ final class StoredCommands {
             return new Outcome.Refused(ErrorCode.WRONG_KIND);
         }
         SemaphoreLimit before = limits.find(name);
-        Outcome objection = before == null ? objectionToNewLimit(session, name) : null;
-        if (objection != null) {
-            return objection;
+        Outcome refusal = before == null ? refusalForNewLimit(session, name) : null;
+        if (refusal != null) {
+            return refusal;
         }
         limits.put(
                 new SemaphoreLimit(
                         name,
                         resize.permits(),
                         before == null ? creator(session) : before.client(),
-                        end(
+                        newDeadline(
                                 resize.lifetimeMillis(),
                                 before == null ? 0 : before.deadlineMillis())));
         setPermits(at, name, resize.permits(), false);
         return new Outcome.Done();
     }
 
-    private @Nullable Outcome objectionToNewLimit(Session session, LockName name) {
+    private @Nullable Outcome refusalForNewLimit(Session session, LockName name) {
         if (!rules.storesOnlyWhatWasWritten()) {
             return limits.isFull() ? new Outcome.Refused(ErrorCode.LIMIT_REACHED) : null;
         }
         return limits.hasShareFor(creator(session))
-                ? quotas.objectionToStored(session, name, Quota.Resource.SEMAPHORES)
+                ? quotas.refusalForStored(session, name, Quota.Resource.SEMAPHORES)
                 : tableFull("resized semaphores");
     }
 
@@ -86,7 +86,10 @@ final class StoredCommands {
         }
     }
 
-    /** A semaphore that is in use goes on with the number that its oldest claim declares. */
+    /**
+     * Undoes a resize. A semaphore in use reverts to the permit count that its oldest claim
+     * declares.
+     */
     private void deleteLimit(LogPosition at, LockName name) {
         limits.remove(name);
         Lock lock = locks.find(name);
@@ -104,18 +107,18 @@ final class StoredCommands {
                 || !RequestBounds.isDuration(down.lifetimeMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
-        ErrorCode objection =
+        ErrorCode refusal =
                 isInUseOtherThanAs(name, LockMode.Kind.LATCH)
                         ? ErrorCode.WRONG_KIND
-                        : objectionToLatch(name, down.count());
-        if (objection != null) {
-            return new Outcome.Refused(objection);
+                        : refusalForLatch(name, down.count());
+        if (refusal != null) {
+            return new Outcome.Refused(refusal);
         }
         LatchRecord before = latches.find(name);
         int remaining =
                 Math.max(0, (before == null ? down.count() : before.remaining()) - down.by());
         if (down.by() > 0) {
-            Outcome noRoom = before == null ? objectionToNewLatch(session, name, remaining) : null;
+            Outcome noRoom = before == null ? refusalForNewLatch(session, name, remaining) : null;
             if (noRoom != null) {
                 return noRoom;
             }
@@ -146,11 +149,13 @@ final class StoredCommands {
                         down.count(),
                         remaining,
                         before == null ? creator(session) : before.client(),
-                        end(down.lifetimeMillis(), before == null ? 0 : before.deadlineMillis())));
+                        newDeadline(
+                                down.lifetimeMillis(),
+                                before == null ? 0 : before.deadlineMillis())));
     }
 
     /** Returns why a latch with this count cannot be read or awaited, or null if it can. */
-    @Nullable ErrorCode objectionToLatch(LockName name, int count) {
+    @Nullable ErrorCode refusalForLatch(LockName name, int count) {
         if (!rules.storesOnlyWhatWasWritten() && !latches.has(name)) {
             if (!latches.makeRoom()) {
                 return ErrorCode.LIMIT_REACHED;
@@ -168,8 +173,8 @@ final class StoredCommands {
                 : ErrorCode.WRONG_KIND;
     }
 
-    private @Nullable Outcome objectionToNewLatch(Session session, LockName name, int remaining) {
-        Outcome overQuota = quotas.objectionToStored(session, name, Quota.Resource.LATCHES);
+    private @Nullable Outcome refusalForNewLatch(Session session, LockName name, int remaining) {
+        Outcome overQuota = quotas.refusalForStored(session, name, Quota.Resource.LATCHES);
         if (overQuota != null) {
             return overQuota;
         }
@@ -241,36 +246,36 @@ final class StoredCommands {
         return existed ? new Outcome.Done() : new Outcome.Refused(ErrorCode.NOT_HOLDER);
     }
 
-    /** Ends what is stored under the name if its lifetime is over. */
+    /** Deletes the name's latch or resized permit count if its lifetime has ended. */
     void expire(LogPosition at, LockName name) {
         if (!locks.totals().stored().hasDeadlines()) {
             return;
         }
         LatchRecord latch = latches.find(name);
-        if (latch != null && isOver(latch.deadlineMillis())) {
+        if (latch != null && isExpired(latch.deadlineMillis())) {
             deleteLatch(at, name);
         }
         SemaphoreLimit limit = limits.find(name);
-        if (limit != null && isOver(limit.deadlineMillis())) {
+        if (limit != null && isExpired(limit.deadlineMillis())) {
             deleteLimit(at, name);
         }
     }
 
-    /** Ends entries whose lifetime is over, as many as the entry has room for. */
+    /** Deletes as many expired latches and permit counts as the budget allows. */
     void expireSome(LogPosition at, WorkBudget budget) {
         StoredEntry next = locks.totals().stored().firstExpired(claims.clockMillis());
-        while (next != null && budget.change(1)) {
+        while (next != null && budget.tryCharge(1)) {
             expire(at, next.name());
             next = locks.totals().stored().firstExpired(claims.clockMillis());
         }
     }
 
-    private boolean isOver(long deadlineMillis) {
+    private boolean isExpired(long deadlineMillis) {
         return deadlineMillis != 0 && deadlineMillis <= claims.clockMillis();
     }
 
-    private long end(long lifetimeMillis, long endBeforeMillis) {
-        return lifetimeMillis == 0 ? endBeforeMillis : claims.clockMillis() + lifetimeMillis;
+    private long newDeadline(long lifetimeMillis, long oldDeadlineMillis) {
+        return lifetimeMillis == 0 ? oldDeadlineMillis : claims.clockMillis() + lifetimeMillis;
     }
 
     private boolean isInUseOtherThanAs(LockName name, LockMode.Kind kind) {

@@ -6,9 +6,9 @@ import io.raftlock.protocol.Quota;
 /**
  * State that outlives the session that made it.
  *
- * @param client whose quota it counts against; empty if it is older than format 6
- * @param count of a latch, or the permits of a semaphore; 1 for a reservation
- * @param remaining of a latch's count; 0 for the other kinds
+ * @param client the client whose quota it counts against; empty if it is older than format 6
+ * @param count the initial count of a latch, or the permits of a semaphore; 1 for a reservation
+ * @param remaining the current count of a latch; 0 for other kinds
  * @param deadlineMillis when it ends, on the cluster clock; 0 for never
  */
 public record StoredEntry(

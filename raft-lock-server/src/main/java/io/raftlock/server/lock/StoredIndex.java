@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Lists, counts and times all {@link StoredEntry stored entries}, and charges them to their clients
- * and prefixes. Derived from the tables that own the entries.
+ * Indexes all {@link StoredEntry stored entries} by name and deadline, counts them, and charges
+ * them to their clients and prefixes. Derived from the tables that own the entries.
  */
 final class StoredIndex {
     private static final Comparator<StoredEntry> BY_NAME =
@@ -22,7 +22,7 @@ final class StoredIndex {
     /** A name has at most one entry of each kind. */
     private final TreeMap<String, List<StoredEntry>> byName = new TreeMap<>();
 
-    /** Without reservations, which expire as holds do. */
+    /** Excludes reservations, which expire like other holds. */
     private final TreeSet<StoredEntry> byDeadline =
             new TreeSet<>(
                     Comparator.comparingLong(StoredEntry::deadlineMillis).thenComparing(BY_NAME));
@@ -61,15 +61,15 @@ final class StoredIndex {
         count(entry, -1);
     }
 
-    private void count(StoredEntry entry, int more) {
-        counts.merge(entry.kind(), more, Integer::sum);
-        footprint.add(more * Footprint.ofStored(entry));
+    private void count(StoredEntry entry, int delta) {
+        counts.merge(entry.kind(), delta, Integer::sum);
+        footprint.add(delta * Footprint.ofStored(entry));
         if (!entry.client().isEmpty()) {
-            clients.add(entry.client(), entry.kind().resource(), more);
+            clients.add(entry.client(), entry.kind().resource(), delta);
         }
         // A prefix counts a reservation as the lock that it holds.
         if (entry.kind() != StoredEntry.Kind.RESERVATION) {
-            prefixes.add(entry.name(), entry.kind().resource(), more);
+            prefixes.add(entry.name(), entry.kind().resource(), delta);
         }
     }
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a restored cluster keeps of the state that no session owns. Its clock starts at 0, and each
- * deadline goes on from there: how much time has passed since the copy is not known.
+ * The sessionless state that survives a restore. The restored cluster's clock starts at 0, and each
+ * deadline keeps its remaining time, because the age of the backup is unknown.
  */
 public final class Survivors {
     private final Snapshot copy;
@@ -26,11 +26,13 @@ public final class Survivors {
                                         limit.name(),
                                         limit.permits(),
                                         limit.client(),
-                                        left(limit.deadlineMillis())))
+                                        remainingMillis(limit.deadlineMillis())))
                 .toList();
     }
 
-    /** Returns the latches, without those that an older format has stored for being read. */
+    /**
+     * Returns the latches, except those that an older format stored merely because they were read.
+     */
     public List<LatchRecord> latches() {
         return copy.latches().stream()
                 .filter(latch -> latch.remaining() < latch.count())
@@ -41,14 +43,14 @@ public final class Survivors {
                                         latch.count(),
                                         latch.remaining(),
                                         latch.client(),
-                                        left(latch.deadlineMillis())))
+                                        remainingMillis(latch.deadlineMillis())))
                 .toList();
     }
 
     /**
-     * Returns the locks that stay taken when all sessions end.
+     * Returns the locks that stay reserved when all sessions end.
      *
-     * @param epochBase of the restored cluster
+     * @param epochBase the epoch base of the restored cluster
      */
     public List<LockRecord> reservations(long epochBase) {
         long token = Epoch.tokenOfRestoredReservation(epochBase);
@@ -78,18 +80,18 @@ public final class Survivors {
                 reservation.claim(),
                 token,
                 0,
-                left(reservation.deadlineMillis()),
+                remainingMillis(reservation.deadlineMillis()),
                 SpareTokens.NONE,
                 handover == null
                         ? null
                         : new Handover(
                                 handover.client(),
-                                left(handover.minEndMillis()),
+                                remainingMillis(handover.minEndMillis()),
                                 null,
                                 handover.value()));
     }
 
-    private long left(long deadlineMillis) {
+    private long remainingMillis(long deadlineMillis) {
         return deadlineMillis == 0 ? 0 : Math.max(1, deadlineMillis - copy.clockMillis());
     }
 }

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 
 /** How much of a bounded table each client has taken, so that no client can take all of it. */
 final class TableShares {
-    /** A table is nearly full when its size divided by this is left. */
+    /** A table is nearly full once its free space is at most its capacity divided by this. */
     private static final int RESERVE_DIVISOR = 10;
 
     private final int capacity;
@@ -15,13 +15,16 @@ final class TableShares {
         this.capacity = capacity;
     }
 
-    void add(String client, int more) {
-        total += more;
+    void add(String client, int delta) {
+        total += delta;
         byClient.merge(
-                client, more, (before, added) -> before + added == 0 ? null : before + added);
+                client, delta, (before, added) -> before + added == 0 ? null : before + added);
     }
 
-    /** In a table that is nearly full, a client may have as many entries as there is room left. */
+    /**
+     * Whether the client may add an entry. In a nearly full table, it must have fewer entries than
+     * there are free slots.
+     */
     boolean hasRoomFor(String client) {
         int room = capacity - total;
         return room > capacity / RESERVE_DIVISOR || byClient.getOrDefault(client, 0) < room;

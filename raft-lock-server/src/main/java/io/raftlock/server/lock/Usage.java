@@ -5,7 +5,7 @@ import io.raftlock.protocol.Quota;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** How much a client, or the locks under a prefix, use of what quotas bound. */
+/** The quota usage of one client or prefix. */
 final class Usage {
     private static final int CODES =
             Stream.of(Quota.Resource.values()).mapToInt(Quota.Resource::code).max().orElse(0) + 1;
@@ -23,11 +23,11 @@ final class Usage {
         return name;
     }
 
-    void add(Quota.Resource resource, int more) {
-        byCode[resource.code()] += more;
+    void add(Quota.Resource resource, int delta) {
+        byCode[resource.code()] += delta;
     }
 
-    /** Returns the amount; 0 of what only the leader counts. */
+    /** Returns the amount; 0 for resources that only the leader counts. */
     int of(Quota.Resource resource) {
         return byCode[resource.code()];
     }

@@ -5,28 +5,30 @@ import io.raftlock.protocol.Right;
 import java.util.List;
 
 /**
- * Someone who may do something.
+ * A user and its rights.
  *
- * @param id position of the command that set the secret. Sessions name their user by it, so that
- *     none outlives the secret with which it was opened
- * @param secretHash empty for a user who shows a certificate
- * @param rights in the order in which they were granted
+ * @param id the position of the command that set the secret. Sessions refer to their user by this
+ *     id, so none outlives the secret with which it was opened
+ * @param secretHash empty for a user who authenticates with a certificate
+ * @param rights the rights in the order in which they were granted
  */
 public record User(long id, String name, String secretHash, List<Right> rights) {
-    private static final String ANYONES_NAME = "anyone";
+    private static final String ANYONE_NAME = "anyone";
 
-    /** Whoever shows no credentials, and what all may do while there are no users. */
+    /**
+     * The user for unauthenticated clients. Its rights apply to everyone while there are no users.
+     */
     public static final User ANYONE =
-            new User(0, ANYONES_NAME, "", List.of(new Right(Right.Action.ACQUIRE, "")));
+            new User(0, ANYONE_NAME, "", List.of(new Right(Right.Action.ACQUIRE, "")));
 
     public User {
         rights = List.copyOf(rights);
     }
 
     /**
-     * Whether the user may do that.
+     * Whether the user may perform the action.
      *
-     * @param lock name of a lock, or empty for the cluster itself
+     * @param lock the name of a lock, or empty for the cluster itself
      */
     public boolean may(Right.Action action, String lock) {
         for (Right right : rights) {
@@ -38,7 +40,7 @@ public record User(long id, String name, String secretHash, List<Right> rights) 
     }
 
     public boolean isAnyone() {
-        return name.equals(ANYONES_NAME);
+        return name.equals(ANYONE_NAME);
     }
 
     boolean isAdministrator() {

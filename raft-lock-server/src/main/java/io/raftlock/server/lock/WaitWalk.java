@@ -21,22 +21,26 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * One breadth-first walk over what a claim waits for: from a wait to the holds of its locks, or to
- * the set that keeps a free lock, and from a hold to the waits that may keep it from ending.
+ * A single breadth-first traversal of a claim's wait-for graph. Edges lead from a wait to the holds
+ * of its locks, or to the set that keeps a lock free, and from a hold to the waits that may delay
+ * its release.
  *
- * <p>A program can keep a grant while it asks for another, and the cluster cannot tell. The {@link
- * Scope} says which waits count. Nothing may change while a walk is under way.
+ * <p>An application can keep one grant while it requests another, without the cluster knowing. The
+ * {@link Scope} determines which waits count. The state must not change during a traversal.
  */
 final class WaitWalk {
-    /** Which requests are taken to keep a hold from ending. */
+    /** Which requests are assumed to delay the release of a hold. */
     enum Scope {
-        /** The untimed wait of its owner. */
+        /** The untimed wait of the hold's owner. */
         OWNER,
-        /** Those of its owner, and those that are nested in it. */
+        /** The owner's requests, and those nested in the hold. */
         CALLER,
-        /** Those of its owner, and all later ones of its session. */
+        /** The owner's requests, and all later requests of the same session. */
         SESSION,
-        /** The same, and for a key, all that its user makes through the Redis port. */
+        /**
+         * Like {@link #SESSION}; for a key, all requests that its user makes through the Redis
+         * port.
+         */
         CLIENT
     }
 
@@ -44,7 +48,7 @@ final class WaitWalk {
     private final Locks locks;
     private final WorkBudget.Search search;
     private final Scope scope;
-    private final ArrayDeque<Iterator<Claim>> open = new ArrayDeque<>();
+    private final ArrayDeque<Iterator<Claim>> frontier = new ArrayDeque<>();
     private final Set<LockName> seenLocks = new LinkedHashSet<>();
     private final Set<String> seenKeyOwners = new LinkedHashSet<>();
     private final ArrayDeque<String> unfollowedKeyOwners = new ArrayDeque<>();
@@ -60,19 +64,19 @@ final class WaitWalk {
         this.scope = scope;
     }
 
-    /** Whether the set waits for a hold that the request may keep from ending. */
+    /** Whether the set waits for a hold whose release the request may delay. */
     boolean waitsFor(Claim set, Claim request) {
-        return finds(set, wait -> false, hold -> mayKeep(request, hold));
+        return finds(set, wait -> false, hold -> mayDelayRelease(request, hold));
     }
 
-    private boolean mayKeep(Claim request, Grant hold) {
+    private boolean mayDelayRelease(Claim request, Grant hold) {
         Session session = sessions.get(request.session());
         if (!hold.claim().session().equals(session.id())) {
             return scope == Scope.CLIENT
-                    && session.isOfRedisPort()
+                    && session.isRedisSession()
                     && session.usage().name().equals(hold.keyOwner());
         }
-        return request.isOfHolder(hold)
+        return request.isFromHolderOf(hold)
                 || switch (scope) {
                     case OWNER -> false;
                     case CALLER -> session.isNested(request, hold, search);
@@ -80,19 +84,19 @@ final class WaitWalk {
                 };
     }
 
-    /** Walks until a wait or a hold is the one that is looked for, and returns whether one was. */
+    /** Returns whether any reachable wait or hold matches, stopping at the first match. */
     boolean finds(Claim from, Predicate<Claim> isWait, Predicate<Grant> isHold) {
-        open.add(List.of(from).iterator());
-        while (!(open.isEmpty() && unfollowedKeyOwners.isEmpty()) && search.step()) {
-            if (open.isEmpty()) {
+        frontier.add(List.of(from).iterator());
+        while (!(frontier.isEmpty() && unfollowedKeyOwners.isEmpty()) && search.step()) {
+            if (frontier.isEmpty()) {
                 followKeyOwner();
                 continue;
             }
-            if (!open.element().hasNext()) {
-                open.remove();
+            if (!frontier.element().hasNext()) {
+                frontier.remove();
                 continue;
             }
-            Claim wait = open.element().next();
+            Claim wait = frontier.element().next();
             if (seenWaits.add(wait) && (isWait.test(wait) || findsHold(wait, isHold))) {
                 return true;
             }
@@ -108,7 +112,7 @@ final class WaitWalk {
             }
             Claim head = lock.head();
             if (lock.isFree() && head != null) {
-                open.addFirst(List.of(head).iterator());
+                frontier.addFirst(List.of(head).iterator());
             }
             Iterator<Grant> holds = lock.holdIterator();
             while (holds.hasNext() && search.step()) {
@@ -129,22 +133,22 @@ final class WaitWalk {
         }
         Claim own = sessions.blocked().waitOfHolder(hold);
         if (own != null) {
-            open.addFirst(List.of(own).iterator());
+            frontier.addFirst(List.of(own).iterator());
         }
         Claim claim = hold.claim();
         long known = foundAfter.getOrDefault(claim.session(), Long.MAX_VALUE);
         Session session = sessions.get(claim.session());
         long after = session.blockedAfter(claim);
         if (scope == Scope.CALLER) {
-            // Lazily, so that a crowd in the session does not use up the steps for the set's other
-            // locks.
-            open.add(
+            // Filter lazily, so that a session with many waits does not use up the steps needed for
+            // the set's other locks.
+            frontier.add(
                     lazily(session.waitsBetween(after, Long.MAX_VALUE))
-                            .filter(wait -> mayKeep(wait, hold))
+                            .filter(wait -> mayDelayRelease(wait, hold))
                             .iterator());
         } else if (scope != Scope.OWNER && after < known) {
             foundAfter.put(claim.session(), after);
-            open.add(session.waitsBetween(after, known).iterator());
+            frontier.add(session.waitsBetween(after, known).iterator());
         }
     }
 
@@ -155,16 +159,19 @@ final class WaitWalk {
     }
 
     /**
-     * Adds the waits of the next user whose key was met. They come last, as it may have many
-     * sessions.
+     * Adds the waits of the next user whose key was visited. They come last, as a user may have
+     * many sessions.
      */
     private void followKeyOwner() {
         lazily(sessions.ofRedisUser(unfollowedKeyOwners.remove()))
-                .forEach(session -> open.add(session.waitsBetween(0, Long.MAX_VALUE).iterator()));
+                .forEach(
+                        session ->
+                                frontier.add(session.waitsBetween(0, Long.MAX_VALUE).iterator()));
     }
 
     /**
-     * Takes a step for each element. A stream of the collection itself might count them all first.
+     * Streams the elements at one search step each. The collection's own stream might count them
+     * all first.
      */
     private <T> Stream<T> lazily(Collection<T> all) {
         return StreamSupport.stream(

@@ -25,7 +25,7 @@ final class Waits {
     }
 
     /** Returns a refusal if the claim asks for more permits than there are, or null. */
-    Outcome.@Nullable Refused objectionToSize(Claim claim) {
+    Outcome.@Nullable Refused refusalForSize(Claim claim) {
         LockMode mode = claim.lock().mode();
         if (mode.kind() != LockMode.Kind.SEMAPHORE || !rules.refusesOversizedRequests()) {
             return null;
@@ -52,8 +52,8 @@ final class Waits {
                         + " cannot be acquired: ask for fewer, or resize it");
     }
 
-    /** Returns a refusal if the claim closes a deadlock by waiting, or null. */
-    Outcome.@Nullable Refused objectionToWait(Session session, Claim claim) {
+    /** Returns a refusal if the claim would deadlock by waiting, or else null. */
+    Outcome.@Nullable Refused refusalForWait(Session session, Claim claim) {
         if (!claim.isUntimed()) {
             return null;
         }
@@ -74,16 +74,16 @@ final class Waits {
                         ErrorCode.DEADLOCK, DeadlockText.of(cycle, sessions::client, rules));
     }
 
-    /** Breaks the deadlocks that a semaphore closes by losing permits: each has a holder of it. */
+    /** Breaks the deadlocks caused by shrinking a semaphore. Each involves one of its holders. */
     void refuseDeadlocked(LogPosition at, LockName name) {
         Lock lock = locks.find(name);
         if (lock == null || lock.waiterCount() == 0) {
             return;
         }
-        for (Grant hold : sessions.blocked().holdsOfWaiters(lock, null, budget.search())) {
+        for (Grant hold : sessions.blocked().holdsOfBlockedOwners(lock, null, budget.search())) {
             Claim wait = sessions.blocked().waitOfHolder(hold);
             Outcome.Refused why =
-                    wait == null ? null : objectionToWait(sessions.get(wait.session()), wait);
+                    wait == null ? null : refusalForWait(sessions.get(wait.session()), wait);
             if (wait != null && why != null) {
                 claims.refuseWaiter(wait, why);
                 wait.names().forEach(awaited -> claims.admitWaiters(at, awaited));

@@ -1,8 +1,8 @@
 package io.raftlock.server.lock;
 
 /**
- * How much work is left for the entry that is being applied. Each command gets a small share even
- * if earlier ones have used it all, so that one client's crowd does not delay another's hand-off.
+ * The work budget of the entry that is being applied. Each command gets a small share even if
+ * earlier ones have exhausted it, so that one client's many claims do not delay another's hand-off.
  */
 final class WorkBudget {
     private static final int MIN_STEPS_PER_COMMAND = 64;
@@ -33,13 +33,15 @@ final class WorkBudget {
         return rules.boundsWorkPerEntry() ? Math.max(0, changes) : Integer.MAX_VALUE;
     }
 
-    /** Counts a grant or an expiry of the claim. Returns false if there is no room for it. */
-    boolean change(Claim claim) {
-        return change(claim.lockCount());
+    /** Charges for a grant or expiry of the claim. Returns false if the budget is exhausted. */
+    boolean tryCharge(Claim claim) {
+        return tryCharge(claim.lockCount());
     }
 
-    /** Counts a change of so many locks. Returns false if there is no room for it. */
-    boolean change(int lockCount) {
+    /**
+     * Charges for a change to {@code lockCount} locks. Returns false if the budget is exhausted.
+     */
+    boolean tryCharge(int lockCount) {
         if (changesLeft() == 0) {
             return false;
         }
@@ -47,16 +49,16 @@ final class WorkBudget {
         return true;
     }
 
-    /** Starts a search of the greatest length. */
+    /** Starts a search with the maximum number of steps. */
     Search search() {
         return search(capacity.stepsPerSearch());
     }
 
-    Search search(int mostSteps) {
-        return new Search(mostSteps);
+    Search search(int maxSteps) {
+        return new Search(maxSteps);
     }
 
-    /** Whether the entry has room for a search of the greatest length. */
+    /** Whether the budget still covers a search with the maximum number of steps. */
     boolean hasRoomForSearch() {
         return steps >= capacity.stepsPerSearch();
     }
@@ -65,8 +67,8 @@ final class WorkBudget {
     final class Search {
         private int left;
 
-        private Search(int mostSteps) {
-            left = mostSteps;
+        private Search(int maxSteps) {
+            left = maxSteps;
         }
 
         int stepsLeft() {

@@ -93,7 +93,7 @@ class CachedHoldTest {
 
     @Test
     void keepAlivesTakeTurnsWithMoreRecallsThanFit() {
-        int count = SessionRecalls.MAX_TOLD + 1;
+        int count = SessionRecalls.MAX_PER_KEEP_ALIVE + 1;
         log.applyEntry(
                 IntStream.range(0, count)
                         .mapToObj(at -> a.cache("x" + at))

@@ -136,12 +136,12 @@ class ForceReleaseTest {
 
     @Test
     void aSessionRemembersABoundedNumberOfEnds() {
-        for (int round = 0; round <= SessionRecalls.MAX_TOLD; round++) {
+        for (int round = 0; round <= SessionRecalls.MAX_PER_KEEP_ALIVE; round++) {
             log.applyEntry(Command.of(a.acquire("x")), force(0, 0));
             log.pass(1_000);
         }
         assertThat(log.machine().recalls(a.id(), 0))
-                .hasSize(SessionRecalls.MAX_TOLD)
+                .hasSize(SessionRecalls.MAX_PER_KEEP_ALIVE)
                 .noneMatch(recall -> recall.number() == 1);
     }
 
