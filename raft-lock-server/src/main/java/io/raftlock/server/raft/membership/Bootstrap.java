@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  * member has never voted; and any member of an existing cluster recognises a node that returns with
  * an empty disk.
  *
- * @param nodeId of this node
- * @param newCluster draws the id of a new cluster
+ * @param nodeId this node's id
+ * @param newCluster generates the id of a new cluster
  * @param isAllowed whether this node may help to bootstrap a cluster; it may always join one
  */
 record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) {
@@ -34,9 +34,10 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
     /** A peer's answer: its introduction, or null and the reason why there is none. */
     record Answer(@Nullable Introduction introduction, String failure) {
         /**
-         * Returns the answer. One of another cluster's node counts as none.
+         * Wraps an introduction, treating one from a differently named cluster as no answer.
          *
-         * @param group name of this node's cluster; old versions send none, and may belong to it
+         * @param group the name of this node's cluster; old versions send no name and are assumed
+         *     to match
          */
         static Answer of(Introduction introduction, String group) {
             return introduction.group().isEmpty() || introduction.group().equals(group)
@@ -70,8 +71,8 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         /**
          * The cluster exists, and this node is not a member yet: ask again a little later.
          *
-         * @param expectedAt the raft address at which the cluster waits for this node; empty if it
-         *     does not
+         * @param expectedAt the Raft address at which the cluster expects this node, or empty if it
+         *     is not expected
          */
         record AwaitAddition(String expectedAt) implements Step {}
 
@@ -85,9 +86,10 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         record Invite(Enrollment draft) implements Step {}
 
         /**
-         * Refuse to start: the cluster knows this node with another disk, so it has lost its data.
+         * Refuse to start: the cluster has a different disk id for this node, so the node has lost
+         * its data.
          *
-         * @param member the member that says so
+         * @param member the member that reported the mismatch
          */
         record Refuse(String member) implements Step {}
     }
@@ -95,7 +97,7 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
     /**
      * Returns what to do next.
      *
-     * @param answers of all other configured members, by their ids
+     * @param answers the answers of all other configured members, by id
      */
     Step next(Enrollment own, Map<String, Answer> answers) {
         Step decided = joinOrRefuse(own, answers);
@@ -133,8 +135,9 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
     }
 
     /**
-     * The answer of any member decides, as it knows whether this disk was invited. Of several, the
-     * one of the newest cluster with the newest members counts.
+     * Returns the next step if a member has answered, or else null. One member is enough, as it
+     * knows whether this disk was invited. Among several, the highest epoch wins, then the newest
+     * membership.
      */
     private @Nullable Step joinOrRefuse(Enrollment own, Map<String, Answer> answers) {
         String witness = "";
@@ -142,9 +145,9 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         for (Map.Entry<String, Answer> each : answers.entrySet()) {
             Introduction introduction = each.getValue().introduction();
             if (introduction != null && introduction.enrollment().isMember()) {
-                Enrollment its = introduction.enrollment();
-                if (cluster == null || NEWER.compare(its, cluster) > 0) {
-                    cluster = its;
+                Enrollment theirs = introduction.enrollment();
+                if (cluster == null || NEWER.compare(theirs, cluster) > 0) {
+                    cluster = theirs;
                     witness = each.getKey();
                 }
             }
@@ -161,7 +164,7 @@ record Bootstrap(String nodeId, Supplier<String> newCluster, boolean isAllowed) 
         }
         MemberRecord known = cluster.member(nodeId).orElse(null);
         boolean isExpected = known != null && known.disk().isEmpty() && cluster.version() > 0;
-        // A member of an older version does not name the others, so this node may be one of them.
+        // Older versions do not list their members, so this node may be one of them.
         boolean isNew = known == null && !cluster.members().isEmpty();
         if (known != null && isExpected) {
             return new Step.AwaitAddition(known.raftAddress());

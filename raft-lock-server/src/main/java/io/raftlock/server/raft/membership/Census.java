@@ -18,26 +18,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which nodes of a cluster still run, as seen from the machine of one that does not.
+ * The nodes of a cluster that are still running, as seen from the machine of a stopped node.
  *
- * @param isSelfRunning whether this machine's node answers; it has not locked its data directory
- *     while it waits for a cluster
- * @param running those that answer as members of a cluster, as "id at address"
- * @param unresponsive those that accept a connection but do not say who they are: they may be
- *     paused, or have other certificates
- * @param silent those that cannot be reached, with the reason; they may run behind a broken network
+ * @param isSelfRunning whether this machine's node responds after all; a node that is waiting for a
+ *     cluster has not locked its data directory
+ * @param running the nodes that respond as cluster members, each as "id at address"
+ * @param unresponsive the nodes that accept a connection but do not identify themselves; they may
+ *     be paused or use different certificates
+ * @param silent the unreachable nodes, each with the reason; they may be running behind a network
+ *     partition
  */
 public record Census(
         boolean isSelfRunning,
         List<String> running,
         List<String> unresponsive,
         List<String> silent) {
-    /** A busy machine, or a node that is starting, can miss one. */
+    /** A busy or starting node can miss a round. */
     private static final int ROUNDS = 4;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
-    /** Asks the configured members, and those that the data directory knows. Changes nothing. */
+    /** Queries the configured members and those recorded in the data directory. Changes nothing. */
     public static Census take(GroupSettings settings) throws NodeStartException {
         Map<String, Endpoint> nodes = new TreeMap<>();
         for (Member member : settings.members()) {
@@ -49,7 +50,7 @@ public record Census(
         return take(settings, nodes);
     }
 
-    /** Asks only the given members. Changes nothing. */
+    /** Queries only the given members. Changes nothing. */
     public static Census take(GroupSettings settings, List<MemberRecord> members)
             throws NodeStartException {
         Map<String, Endpoint> nodes = new TreeMap<>();
@@ -59,18 +60,20 @@ public record Census(
 
     private static Census take(GroupSettings settings, Map<String, Endpoint> nodes)
             throws NodeStartException {
-        // Without an id, so that nobody takes this for a member that has lost its disk.
-        String stranger = new Introduction(settings.cluster(), "", false, nothing()).text();
+        // Omit the node id, so that peers do not mistake the caller for a member that has lost its
+        // disk.
+        String anonymous =
+                new Introduction(settings.cluster(), "", false, emptyEnrollment()).text();
         try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
-            Census census = of(inquiry.ask(nodes, stranger), nodes, settings.nodeId());
-            for (int round = 1; round < ROUNDS && census.isInDoubt(); round++) {
-                census = of(inquiry.ask(nodes, stranger), nodes, settings.nodeId());
+            Census census = of(inquiry.ask(nodes, anonymous), nodes, settings.nodeId());
+            for (int round = 1; round < ROUNDS && census.isInconclusive(); round++) {
+                census = of(inquiry.ask(nodes, anonymous), nodes, settings.nodeId());
             }
             return census;
         }
     }
 
-    private boolean isInDoubt() {
+    private boolean isInconclusive() {
         return !isSelfRunning && running.isEmpty() && !unresponsive.isEmpty();
     }
 
@@ -88,7 +91,7 @@ public record Census(
                 running.add(node);
             } else if (found != null) {
                 isSelfRunning |= found.nodeId().equals(ownId);
-            } else if (accepts(each.getValue())) {
+            } else if (acceptsConnection(each.getValue())) {
                 unresponsive.add(node);
             } else if (!node.startsWith(ownId + " ")) {
                 silent.add("%s (%s)".formatted(node, answer.failure()));
@@ -97,7 +100,7 @@ public record Census(
         return new Census(isSelfRunning, running, unresponsive, silent);
     }
 
-    private static boolean accepts(Endpoint address) {
+    private static boolean acceptsConnection(Endpoint address) {
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(address.getIp(), address.getPort()),
@@ -118,10 +121,10 @@ public record Census(
                         settings.cluster(),
                         settings.nodeId(),
                         Enrollment::parse)
-                .orElseGet(Census::nothing);
+                .orElseGet(Census::emptyEnrollment);
     }
 
-    private static Enrollment nothing() {
+    private static Enrollment emptyEnrollment() {
         return new Enrollment(State.EMPTY, "", "", List.of());
     }
 }

@@ -18,20 +18,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a change of the membership leads to. A pure function of the membership and of which voters
+ * The plan for a requested membership change. A pure function of the membership and of which voters
  * are alive.
  */
 sealed interface ChangePlan {
-    /** The change is done already, or under way. */
+    /** The change is already complete or in progress. */
     record Nothing() implements ChangePlan {}
 
-    /** The reason is for the operator. */
+    /** The change is refused, with a reason for the operator. */
     record Refusal(String reason) implements ChangePlan {}
 
     /**
-     * The leader has to set this membership.
+     * The membership that the leader must propose.
      *
-     * @param newcomer a node that must be running with an empty disk before that, or null
+     * @param newcomer a node that must already be running with an empty disk, or null
      */
     record Next(Membership membership, @Nullable MemberAddresses newcomer) implements ChangePlan {
         Next(Membership membership) {
@@ -42,51 +42,54 @@ sealed interface ChangePlan {
     /**
      * Plans a change.
      *
-     * @param alive ids of the voters that answer the leader, itself included
+     * @param alive the ids of the leader and of the voters that respond to it
      */
-    static ChangePlan of(Membership now, MembershipChange change, Set<String> alive) {
+    static ChangePlan of(Membership current, MembershipChange change, Set<String> alive) {
         if (change instanceof MembershipChange.Remove remove) {
-            return remove(now, remove.id(), alive);
+            return remove(current, remove.id(), alive);
         }
-        if (additions(now).anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
+        if (additions(current)
+                .anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
             return new Nothing();
         }
-        if (isBusy(now)) {
+        if (isBusy(current)) {
             return new Refusal(
                     "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
-                            .formatted(describe(now.steps())));
+                            .formatted(describe(current.steps())));
         }
         if (change instanceof MembershipChange.Add add) {
-            return add(now, add.member(), List.of());
+            return add(current, add.member(), List.of());
         }
         if (change instanceof MembershipChange.Replace replace) {
-            return replace(now, replace, alive);
+            return replace(current, replace, alive);
         }
-        return update(now, ((MembershipChange.Update) change).member(), alive);
+        return update(current, ((MembershipChange.Update) change).member(), alive);
     }
 
-    /** Members that are only awaited hold up no other change, as they may never come. */
-    private static boolean isBusy(Membership now) {
-        return additions(now).filter(MembershipStep.Add::isAwaited).count() < now.steps().size();
+    /** Whether a change is in progress. Awaited members do not count, as they may never start. */
+    private static boolean isBusy(Membership current) {
+        return additions(current).filter(MembershipStep.Add::isAwaited).count()
+                < current.steps().size();
     }
 
-    private static Stream<MembershipStep.Add> additions(Membership now) {
-        return now.steps().stream()
+    private static Stream<MembershipStep.Add> additions(Membership current) {
+        return current.steps().stream()
                 .filter(MembershipStep.Add.class::isInstance)
                 .map(MembershipStep.Add.class::cast);
     }
 
-    private static Optional<MembershipStep.Add> addition(Membership now, String id) {
-        return additions(now).filter(add -> add.member().id().equals(id)).findFirst();
+    private static Optional<MembershipStep.Add> addition(Membership current, String id) {
+        return additions(current).filter(add -> add.member().id().equals(id)).findFirst();
     }
 
-    /** Returns the membership with these steps before those that it has. */
-    private static Membership startingWith(Membership now, List<MembershipStep> steps) {
-        return now.withSteps(Stream.concat(steps.stream(), now.steps().stream()).toList());
+    /** Returns the membership with {@code steps} prepended to its pending steps. */
+    private static Membership startingWith(Membership current, List<MembershipStep> steps) {
+        return current.withSteps(Stream.concat(steps.stream(), current.steps().stream()).toList());
     }
 
-    private static Membership without(Membership now, MembershipStep step) {
-        return now.withSteps(now.steps().stream().filter(other -> !other.equals(step)).toList());
+    private static Membership without(Membership current, MembershipStep step) {
+        return current.withSteps(
+                current.steps().stream().filter(other -> !other.equals(step)).toList());
     }
 
     private static @Nullable MemberAddresses newMember(MembershipChange change) {
@@ -110,8 +113,8 @@ sealed interface ChangePlan {
     }
 
     private static ChangePlan add(
-            Membership now, MemberAddresses member, List<MembershipStep> afterwards) {
-        MemberRecord known = now.member(member.id()).orElse(null);
+            Membership current, MemberAddresses member, List<MembershipStep> afterwards) {
+        MemberRecord known = current.member(member.id()).orElse(null);
         if (known != null) {
             return known.addresses().equals(member)
                     ? new Nothing()
@@ -119,36 +122,36 @@ sealed interface ChangePlan {
                             "%s is already a member, at %s: choose another id, or change its addresses with \"members update\""
                                     .formatted(known.id(), known.raftAddress()));
         }
-        if (now.all().size() >= MAX_MEMBERS) {
+        if (current.all().size() >= MAX_MEMBERS) {
             return new Refusal(
                     "the cluster has %d members, which is the limit".formatted(MAX_MEMBERS));
         }
-        String taken = takenAddress(now, member);
+        String taken = addressConflict(current, member);
         if (taken != null) {
             return new Refusal(taken);
         }
         List<MembershipStep> steps = new ArrayList<>();
-        steps.add(new MembershipStep.Add(record(now, member, "")));
+        steps.add(new MembershipStep.Add(record(current, member, "")));
         steps.addAll(afterwards);
-        return new Next(startingWith(now, steps), member);
+        return new Next(startingWith(current, steps), member);
     }
 
-    private static ChangePlan remove(Membership now, String id, Set<String> alive) {
-        Optional<MembershipStep.Add> added = addition(now, id);
+    private static ChangePlan remove(Membership current, String id, Set<String> alive) {
+        Optional<MembershipStep.Add> added = addition(current, id);
         if (added.isPresent()) {
-            return cancel(now, added.get());
+            return cancel(current, added.get());
         }
-        if (now.steps().contains(new MembershipStep.Remove(id))) {
+        if (current.steps().contains(new MembershipStep.Remove(id))) {
             return new Nothing();
         }
-        if (isBusy(now)) {
+        if (isBusy(current)) {
             return new Refusal(
                     "another change is under way (%s): wait until it is done"
-                            .formatted(describe(now.steps())));
+                            .formatted(describe(current.steps())));
         }
-        String objection = objectionToRemoval(now, id, alive);
+        String objection = objectionToRemoval(current, id, alive);
         return objection == null
-                ? new Next(startingWith(now, List.of(new MembershipStep.Remove(id))))
+                ? new Next(startingWith(current, List.of(new MembershipStep.Remove(id))))
                 : new Refusal(objection);
     }
 
@@ -156,50 +159,51 @@ sealed interface ChangePlan {
      * Cancels one addition, and the removal of the member that it was to replace. Other additions
      * stay. A node that has shown up may have become a voter just now, so it is removed like one.
      */
-    private static ChangePlan cancel(Membership now, MembershipStep.Add add) {
+    private static ChangePlan cancel(Membership current, MembershipStep.Add add) {
         MembershipStep removal = new MembershipStep.Remove(add.member().id());
-        if (add.isAwaited() || now.steps().contains(removal)) {
-            return new Next(without(now, add));
+        if (add.isAwaited() || current.steps().contains(removal)) {
+            return new Next(without(current, add));
         }
-        List<MembershipStep> steps = new ArrayList<>(now.steps());
+        List<MembershipStep> steps = new ArrayList<>(current.steps());
         int at = steps.indexOf(add);
         steps.remove(at);
         if (at < steps.size() && steps.get(at) instanceof MembershipStep.Remove) {
             steps.remove(at);
         }
         steps.add(0, removal);
-        List<MemberRecord> voters = new ArrayList<>(now.voters());
+        List<MemberRecord> voters = new ArrayList<>(current.voters());
         voters.add(add.member());
-        return new Next(new Membership(now.version(), now.lastIncarnation(), voters, steps));
+        return new Next(
+                new Membership(current.version(), current.lastIncarnation(), voters, steps));
     }
 
     private static ChangePlan replace(
-            Membership now, MembershipChange.Replace replace, Set<String> alive) {
+            Membership current, MembershipChange.Replace replace, Set<String> alive) {
         String id = replace.id();
         MemberAddresses by = replace.by();
-        Optional<MembershipStep.Add> awaited = addition(now, id);
+        Optional<MembershipStep.Add> awaited = addition(current, id);
         if (awaited.isPresent()) {
             return by.id().equals(id)
-                    ? update(now, by, alive)
-                    : replaceAwaited(without(now, awaited.get()), by);
+                    ? update(current, by, alive)
+                    : replaceAwaited(without(current, awaited.get()), by);
         }
-        MemberRecord old = now.voter(id).orElse(null);
+        MemberRecord old = current.voter(id).orElse(null);
         if (old == null) {
-            MemberRecord successor = now.voter(by.id()).orElse(null);
+            MemberRecord successor = current.voter(by.id()).orElse(null);
             return successor != null && successor.addresses().equals(by)
                     ? new Nothing()
-                    : new Refusal(noMember(now, id));
+                    : new Refusal(noMember(current, id));
         }
         if (!by.id().equals(id)) {
-            ChangePlan plan = add(now, by, List.of(new MembershipStep.Remove(id)));
-            return plan instanceof Nothing ? remove(now, id, alive) : plan;
+            ChangePlan plan = add(current, by, List.of(new MembershipStep.Remove(id)));
+            return plan instanceof Nothing ? remove(current, id, alive) : plan;
         }
         if (alive.contains(id)) {
             return new Refusal(
                     "%s is still running with its data: stop it first if its disk is to be replaced"
                             .formatted(id));
         }
-        return moved(now, old, record(now, by, ""), alive);
+        return removeAndAdd(current, old, record(current, by, ""), alive);
     }
 
     private static ChangePlan replaceAwaited(Membership rest, MemberAddresses by) {
@@ -207,30 +211,31 @@ sealed interface ChangePlan {
         return plan instanceof Nothing ? new Next(rest) : plan;
     }
 
-    private static ChangePlan update(Membership now, MemberAddresses member, Set<String> alive) {
-        String taken = takenAddress(now, member);
+    private static ChangePlan update(
+            Membership current, MemberAddresses member, Set<String> alive) {
+        String taken = addressConflict(current, member);
         if (taken != null) {
             return new Refusal(taken);
         }
-        Optional<MembershipStep.Add> awaited = addition(now, member.id());
+        Optional<MembershipStep.Add> awaited = addition(current, member.id());
         if (awaited.isPresent()) {
             return new Next(
                     startingWith(
-                            without(now, awaited.get()),
-                            List.of(new MembershipStep.Add(record(now, member, "")))));
+                            without(current, awaited.get()),
+                            List.of(new MembershipStep.Add(record(current, member, "")))));
         }
-        MemberRecord old = now.voter(member.id()).orElse(null);
+        MemberRecord old = current.voter(member.id()).orElse(null);
         if (old == null) {
-            return new Refusal(noMember(now, member.id()));
+            return new Refusal(noMember(current, member.id()));
         }
         if (old.addresses().equals(member)) {
             return new Nothing();
         }
         if (!old.raftAddress().equals(member.raft())) {
-            return moved(now, old, record(now, member, old.disk()), alive);
+            return removeAndAdd(current, old, record(current, member, old.disk()), alive);
         }
         List<MemberRecord> voters =
-                now.voters().stream()
+                current.voters().stream()
                         .map(
                                 voter ->
                                         voter.equals(old)
@@ -242,20 +247,22 @@ sealed interface ChangePlan {
                                                         member.client())
                                                 : voter)
                         .toList();
-        return new Next(new Membership(now.version(), now.lastIncarnation(), voters, now.steps()));
+        return new Next(
+                new Membership(
+                        current.version(), current.lastIncarnation(), voters, current.steps()));
     }
 
-    /** The member loses its vote, and gets one again with another disk or at another address. */
-    private static ChangePlan moved(
-            Membership now, MemberRecord old, MemberRecord next, Set<String> alive) {
-        String objection = objectionToRemoval(now, old.id(), alive);
+    /** Plans to remove a voter and add it back with a different disk or address. */
+    private static ChangePlan removeAndAdd(
+            Membership current, MemberRecord old, MemberRecord next, Set<String> alive) {
+        String objection = objectionToRemoval(current, old.id(), alive);
         if (objection == null) {
-            objection = takenAddress(now, next.addresses());
+            objection = addressConflict(current, next.addresses());
         }
         return objection == null
                 ? new Next(
                         startingWith(
-                                now,
+                                current,
                                 List.of(
                                         new MembershipStep.Remove(old.id()),
                                         new MembershipStep.Add(next))))
@@ -263,20 +270,20 @@ sealed interface ChangePlan {
     }
 
     private static @Nullable String objectionToRemoval(
-            Membership now, String id, Set<String> alive) {
-        if (now.voter(id).isEmpty()) {
-            return noMember(now, id);
+            Membership current, String id, Set<String> alive) {
+        if (current.voter(id).isEmpty()) {
+            return noMember(current, id);
         }
-        int left = now.voters().size() - 1;
-        if (left == 0) {
+        int remaining = current.voters().size() - 1;
+        if (remaining == 0) {
             return "%s is the only member: add another one first".formatted(id);
         }
         List<String> dead =
-                now.voters().stream()
+                current.voters().stream()
                         .map(MemberRecord::id)
                         .filter(voter -> !voter.equals(id) && !alive.contains(voter))
                         .toList();
-        return left - dead.size() > left / 2
+        return remaining - dead.size() > remaining / 2
                 ? null
                 : "without %s there would be no majority, as %s %s first"
                         .formatted(
@@ -287,21 +294,21 @@ sealed interface ChangePlan {
                                         : "do not answer: start them");
     }
 
-    private static String noMember(Membership now, String id) {
+    private static String noMember(Membership current, String id) {
         return "there is no member %s: the members are %s"
                 .formatted(
                         id,
-                        now.voters().stream()
+                        current.voters().stream()
                                 .map(MemberRecord::id)
                                 .collect(Collectors.joining(", ")));
     }
 
-    private static @Nullable String takenAddress(Membership now, MemberAddresses member) {
+    private static @Nullable String addressConflict(Membership current, MemberAddresses member) {
         if (member.raft().equals(member.client())) {
             return "%s has %s as both its raft and its client address: give each its own port"
                     .formatted(member.id(), member.raft());
         }
-        for (MemberRecord other : now.all()) {
+        for (MemberRecord other : current.all()) {
             List<String> taken = List.of(other.raftAddress(), other.clientAddress());
             boolean isTaken = taken.contains(member.raft()) || taken.contains(member.client());
             if (isTaken && !other.id().equals(member.id())) {
@@ -312,8 +319,8 @@ sealed interface ChangePlan {
         return null;
     }
 
-    private static MemberRecord record(Membership now, MemberAddresses member, String disk) {
+    private static MemberRecord record(Membership current, MemberAddresses member, String disk) {
         return new MemberRecord(
-                member.id(), disk, now.lastIncarnation() + 1, member.raft(), member.client());
+                member.id(), disk, current.lastIncarnation() + 1, member.raft(), member.client());
     }
 }

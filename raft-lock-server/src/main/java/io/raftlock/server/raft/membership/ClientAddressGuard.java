@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Keeps a node from leading while the cluster sends clients to another address than the one in the
- * node's configuration. Nobody knows which of the two is right, and nodes need not be able to reach
- * client addresses, so it leaves leadership to a voter whose address is not in doubt. Owned by the
- * thread that changes the membership.
+ * Keeps a node from leading while its replicated client address differs from its configured one.
+ * Either could be right, and nodes may be unable to reach client addresses to find out, so the node
+ * transfers leadership to a voter whose addresses agree. Owned by the {@link MembershipChanger}
+ * thread.
  */
 final class ClientAddressGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAddressGuard.class);
@@ -28,11 +28,13 @@ final class ClientAddressGuard {
     private final Consumer<String> transferLeadership;
 
     private String logged = "";
-    private long triedTerm;
-    private long triedNanos;
+    private long lastAttemptTerm;
+    private long lastAttemptNanos;
     private int attempts;
 
     /**
+     * Creates the guard for a node.
+     *
      * @param transferLeadership starts a transfer to the voter with that id
      */
     ClientAddressGuard(String nodeId, Consumer<String> transferLeadership) {
@@ -41,9 +43,9 @@ final class ClientAddressGuard {
     }
 
     /**
-     * Logs a mismatch once, and transfers leadership because of it.
+     * Logs an address mismatch once, and transfers leadership while it lasts.
      *
-     * @param term in which this node leads, or 0
+     * @param term the term in which this node leads, or 0
      * @return whether to check again soon
      */
     boolean check(List<MemberView> members, long term, long nowNanos) {
@@ -64,15 +66,19 @@ final class ClientAddressGuard {
             return false;
         }
         List<String> successors = eligible(members, nodeId);
-        if (!successors.isEmpty() && (term != triedTerm || nowNanos - triedNanos >= RETRY_NANOS)) {
-            triedTerm = term;
-            triedNanos = nowNanos;
+        if (!successors.isEmpty()
+                && (term != lastAttemptTerm || nowNanos - lastAttemptNanos >= RETRY_NANOS)) {
+            lastAttemptTerm = term;
+            lastAttemptNanos = nowNanos;
             transferLeadership.accept(successors.get(Math.floorMod(attempts++, successors.size())));
         }
         return true;
     }
 
-    /** Returns why the update would leave no voter that clients are sure to find as the leader. */
+    /**
+     * Returns a reason to refuse the update if it would leave no voter that clients are sure to
+     * reach as leader.
+     */
     static Optional<String> objectionToUpdate(List<MemberView> members, MemberAddresses updated) {
         if (new ClusterHealth(members).voters() < 2 || !eligible(members, updated.id()).isEmpty()) {
             return Optional.empty();

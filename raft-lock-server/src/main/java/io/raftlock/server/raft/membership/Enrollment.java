@@ -15,13 +15,13 @@ import java.util.zip.CRC32C;
  * A node's membership in its cluster, as saved in its data directory. Peers send each other the
  * same text that is on disk.
  *
- * @param disk random id of the data directory: a member that has lost its disk returns with another
- *     one
- * @param cluster random id of the cluster, drawn when it is bootstrapped; empty if not known
- * @param version of the {@link io.raftlock.server.lock.Membership} that the members are from; 0 if
- *     they were never in the replicated state
- * @param members of the cluster, also those that are being added
- * @param origin of the cluster
+ * @param disk the random id of the data directory; a member that loses its disk comes back with a
+ *     different id
+ * @param cluster the random cluster id, generated at bootstrap, or empty if unknown
+ * @param version the version of the {@link io.raftlock.server.lock.Membership} that {@code members}
+ *     came from, or 0 if they were never replicated
+ * @param members all members, including those being added
+ * @param origin whether the cluster was bootstrapped or restored
  */
 record Enrollment(
         State state,
@@ -37,8 +37,8 @@ record Enrollment(
         /** Belongs to no cluster. */
         EMPTY("empty"),
         /**
-         * Waits to be added to a cluster that exists. The id of its disk is saved, as the cluster
-         * may have taken it down already.
+         * Waiting to be added to an existing cluster. The disk id is saved, as the cluster may
+         * already have recorded it.
          */
         WAITING("waiting"),
         /** Has been invited to a cluster that is being bootstrapped, and has never voted. */
@@ -61,12 +61,12 @@ record Enrollment(
         members = List.copyOf(members);
     }
 
-    /** Makes one of a cluster that was bootstrapped. */
+    /** Creates an enrollment in a cluster that was bootstrapped rather than restored. */
     Enrollment(State state, String disk, String cluster, long version, List<MemberRecord> members) {
         this(state, disk, cluster, version, members, Origin.BOOTSTRAP);
     }
 
-    /** Makes one whose members were never in the replicated state. */
+    /** Creates an enrollment whose members were never replicated. */
     Enrollment(State state, String disk, String cluster, List<MemberRecord> members) {
         this(state, disk, cluster, 0, members);
     }
@@ -117,7 +117,7 @@ record Enrollment(
         return new Enrollment(next, disk, nextCluster, version, nextMembers, origin);
     }
 
-    /** Returns the same enrollment with the members of that version. */
+    /** Returns a copy with the given membership version and members. */
     Enrollment with(long newVersion, List<MemberRecord> newMembers) {
         return new Enrollment(state, disk, cluster, newVersion, newMembers, origin);
     }

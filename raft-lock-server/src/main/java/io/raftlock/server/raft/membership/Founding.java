@@ -10,14 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The only member of a new cluster, which gets its state from elsewhere.
+ * The identity of the founding member of a cluster that starts from an existing state.
  *
- * @param disk random id of its data directory
- * @param membershipText what its data directory has to say about its membership
+ * @param disk the random id of its data directory
+ * @param membershipText the content of its membership file
  */
 public record Founding(String disk, String membershipText) {
 
-    /** Returns the grace period of the cluster in that data directory; 0 if it was not restored. */
+    /**
+     * Returns the restore grace period of the cluster in that data directory; 0 if it was not
+     * restored.
+     */
     public static long graceMillisOf(Path root, String cluster, String nodeId)
             throws NodeStartException {
         return DataDirectory.membership(root, cluster, nodeId, Enrollment::parse)
@@ -26,8 +29,8 @@ public record Founding(String disk, String membershipText) {
     }
 
     /**
-     * Draws the ids of a new cluster and of the disk of its only member. The numbers are those of
-     * {@link Origin}.
+     * Generates a new cluster id and a disk id for the founding member. See {@link Origin} for the
+     * numeric parameters.
      */
     public static Founding of(Member member, long epochBase, long graceMillis, long tokenLead) {
         String disk = Enrollment.randomId();

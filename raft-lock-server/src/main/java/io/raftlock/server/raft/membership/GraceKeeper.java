@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts the grace period of a restored cluster whenever the old cluster may have served: when a
- * leader takes over, as nobody has watched before, and when a node of the old cluster answers. Each
- * restart also lifts the tokens above all that any cluster can have issued until then. For use by
- * any thread; the work is done by the executor.
+ * Restarts the restore grace period whenever the old cluster may have served clients: when a leader
+ * takes over, since no leader was watching until then, and when a node of the old cluster responds.
+ * Each restart also raises the token base above any token issued so far by any cluster.
+ * Thread-safe; the work runs on the executor.
  */
 public final class GraceKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(GraceKeeper.class);
@@ -33,6 +33,8 @@ public final class GraceKeeper {
     private long loggedNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
 
     /**
+     * Creates a keeper that listens to the registry for nodes of the old cluster.
+     *
      * @param tokenFloor returns a number above all tokens that any cluster has issued until now
      */
     public GraceKeeper(
@@ -47,7 +49,7 @@ public final class GraceKeeper {
         registry.onPredecessor(this::metPredecessor);
     }
 
-    /** This node leads, and accepts proposals. */
+    /** Called when this node has become the leader and accepts proposals. */
     public void leaderReady() {
         execute(
                 () -> {
@@ -59,7 +61,7 @@ public final class GraceKeeper {
                 });
     }
 
-    /** Another node leads. */
+    /** Called when this node starts following another leader. */
     public void leaderHeard() {
         execute(this::saveEpoch);
     }
@@ -88,13 +90,14 @@ public final class GraceKeeper {
     }
 
     private long graceMillis() {
-        return registry.now().origin().graceMillis();
+        return registry.enrollment().origin().graceMillis();
     }
 
     private void restart() {
-        // A cluster that an older version has restored has none, and may not read the command.
+        // A cluster restored by an older version has no recorded duration, and may be unable to
+        // decode the command.
         if (graceMillis() > 0) {
-            long floor = tokenFloor.getAsLong() + registry.now().origin().tokenLead();
+            long floor = tokenFloor.getAsLong() + registry.enrollment().origin().tokenLead();
             log.propose(
                     new Command.RestartGrace(floor, graceMillis()),
                     verdict -> execute(this::saveEpoch));
@@ -120,7 +123,7 @@ public final class GraceKeeper {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("The node stops");
+            LOG.debug("Task dropped, as the node is stopping");
         }
     }
 }

@@ -14,7 +14,8 @@ import java.util.List;
  *
  * @param cluster name of the cluster, unique on its network
  * @param nodeId the id of this node, which is one of the members
- * @param members the voters that a new cluster starts with; later, where the node may find others
+ * @param members the initial voters of a new cluster; afterwards, only seed addresses for finding
+ *     peers
  * @param storage where the node keeps its data
  * @param network how the node talks to its peers
  * @param mayBootstrap whether a node without data may help to bootstrap a new cluster
@@ -31,7 +32,7 @@ public record GroupSettings(
     /**
      * Where a node keeps its log, vote and snapshots.
      *
-     * @param directory that belongs to this node alone
+     * @param directory the data directory, used by this node alone
      * @param lowBytes free space below which the node transfers leadership; 0 for never
      */
     public record Storage(Path directory, long lowBytes) {}

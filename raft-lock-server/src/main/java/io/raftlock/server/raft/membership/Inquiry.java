@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Asks other nodes who they are. */
+/** Exchanges introductions with other nodes to learn their identity and enrollment. */
 final class Inquiry implements AutoCloseable {
     /** Enough for a round trip and an fsync at the peer, even a slow one. */
     private static final int ANSWER_TIMEOUT_MILLIS = 2_000;
@@ -34,13 +34,16 @@ final class Inquiry implements AutoCloseable {
      * Asks all nodes at once, and waits for their answers.
      *
      * @param nodes their addresses, by id
-     * @param introduction of this node
+     * @param introduction this node's introduction
      */
     Map<String, Answer> ask(Map<String, Endpoint> nodes, String introduction) {
         return askUntil(nodes, introduction, answer -> false);
     }
 
-    /** Like {@link #ask}, but returns the answers so far as soon as one of them is enough. */
+    /**
+     * Like {@link #ask}, but returns the answers so far as soon as one of them satisfies {@code
+     * isEnough}.
+     */
     Map<String, Answer> askUntil(
             Map<String, Endpoint> nodes, String introduction, Predicate<Answer> isEnough) {
         Map<String, Answer> answers = new ConcurrentHashMap<>();

@@ -3,7 +3,7 @@ package io.raftlock.server.raft.membership;
 import java.util.List;
 
 /**
- * The first message on each connection between nodes, and the answer to it: who the sender is.
+ * Identifies a node in the first request and response on each peer connection.
  *
  * @param group name of the cluster, as configured
  * @param isInvitation whether the receiver should save {@code enrollment} as its own, except for
@@ -14,7 +14,10 @@ record Introduction(String group, String nodeId, boolean isInvitation, Enrollmen
     private static final String NODE = "node=";
     private static final String INVITES = "invites";
 
-    /** Returns one for a node whose version sends none: as it runs, it counts as a member. */
+    /**
+     * Returns a stand-in for a node whose version sends no introduction. Such a node counts as a
+     * member because it is running.
+     */
     static Introduction ofOldVersion(String nodeId) {
         return new Introduction(
                 "", nodeId, false, new Enrollment(Enrollment.State.MEMBER, "", "", List.of()));
@@ -33,6 +36,8 @@ record Introduction(String group, String nodeId, boolean isInvitation, Enrollmen
     }
 
     /**
+     * Parses the output of {@link #text}.
+     *
      * @throws IllegalArgumentException if it is damaged; the message says how
      */
     static Introduction parse(String text) {

@@ -41,13 +41,13 @@ public final class Joining {
     private static final long RETRY_MILLIS = 100;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** How long a node that was given another address looks for a member that knows of it. */
+    /** How long a node with a changed address looks for a member that knows the new address. */
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(5);
 
     private final GroupSettings settings;
     private final Path root;
     private final MemberRegistry registry;
-    private final Runnable waiting;
+    private final Runnable onWaiting;
     private @Nullable DataDirectory opened;
     private List<Answer> firstAnswers = List.of();
     private String loggedWait = "";
@@ -58,12 +58,12 @@ public final class Joining {
      *
      * @param removed called when the node learns that it was removed from its cluster, or that the
      *     cluster was superseded
-     * @param waiting called repeatedly while the node waits for other members
+     * @param onWaiting called repeatedly while the node waits for other members
      */
-    public Joining(GroupSettings settings, Runnable removed, Runnable waiting)
+    public Joining(GroupSettings settings, Runnable removed, Runnable onWaiting)
             throws NodeStartException {
         this.settings = settings;
-        this.waiting = waiting;
+        this.onWaiting = onWaiting;
         this.root = settings.storage().directory();
         this.registry =
                 new MemberRegistry(
@@ -92,9 +92,9 @@ public final class Joining {
                                                 member.clientAddress()))
                         .toList();
         Enrollment fresh = new Enrollment(State.EMPTY, Enrollment.randomId(), "", configured);
-        Optional<Enrollment> kept = savedEnrollment();
-        if (kept.isPresent()) {
-            Enrollment known = kept.get();
+        Optional<Enrollment> saved = savedEnrollment();
+        if (saved.isPresent()) {
+            Enrollment known = saved.get();
             if (known.state() == State.WAITING) {
                 return new Enrollment(State.WAITING, known.disk(), "", configured);
             }
@@ -115,8 +115,8 @@ public final class Joining {
     }
 
     /**
-     * Returns the enrollment of a node whose cluster was made by a version without these ids. Each
-     * member draws the id of its own disk, and they exchange them.
+     * Returns the enrollment of a node whose cluster predates disk and cluster ids. Each member
+     * generates its own disk id, and the members then exchange them.
      */
     private Enrollment ofOldVersion(Enrollment fresh) {
         String self = settings.nodeId();
@@ -128,7 +128,7 @@ public final class Joining {
                                                 ? member.withDisk(fresh.disk())
                                                 : member)
                         .toList();
-        // Only one member draws the id of the cluster, so that all have the same.
+        // Only one member generates the cluster id, so that all agree on it.
         String cluster = Bootstrap.isFirst(self, fresh) ? Enrollment.randomId() : "";
         return fresh.as(State.MEMBER, cluster, members);
     }
@@ -136,8 +136,8 @@ public final class Joining {
     private void save(Enrollment enrollment) throws IOException, NodeStartException {
         DataDirectory own = directory();
         // The directory was not locked while the node waited.
-        if (!registry.now().isMember() && DataDirectory.hasVoted(root)) {
-            throw StartErrors.filledMeanwhile(settings);
+        if (!registry.enrollment().isMember() && DataDirectory.hasVoted(root)) {
+            throw StartErrors.noLongerEmpty(settings);
         }
         own.saveMembership(enrollment.text());
     }
@@ -157,16 +157,16 @@ public final class Joining {
     }
 
     /**
-     * Waits until the node is a member, and that is on disk; returns its data directory. The node
+     * Waits until the node has durably become a member, and returns its data directory. The node
      * may turn out to be {@linkplain MemberRegistry#isSuperseded superseded}.
      *
-     * @param port answers introductions of peers meanwhile, and nothing else
+     * @param port the Raft server, which serves only introductions in the meantime
      * @param isStopped returns whether to give up
      * @throws NodeStartException if the node must not become a member, or is stopped
      */
     public DataDirectory join(NettyRpcServer port, BooleanSupplier isStopped)
             throws NodeStartException {
-        if (!registry.now().isMember()) {
+        if (!registry.enrollment().isMember()) {
             port.init(null);
             try (Inquiry inquiry = inquiry()) {
                 bootstrap(inquiry, isStopped);
@@ -174,10 +174,13 @@ public final class Joining {
                 throw DataDirectory.unusable(root, failure);
             }
         }
-        // A second process with the same data is refused for that, whatever its address is.
+        // Lock the directory first, so that a second process using it is refused for that reason,
+        // whatever its address.
         DataDirectory own = directory();
         firstAnswers.forEach(answer -> answer.ifIntroduced(registry::meet));
-        if (registry.now().isMember() && registry.now().version() > 0 && !isAtKnownAddress()) {
+        if (registry.enrollment().isMember()
+                && registry.enrollment().version() > 0
+                && !isAtKnownAddress()) {
             findNewAddress(isStopped);
         }
         return own;
@@ -185,15 +188,15 @@ public final class Joining {
 
     /**
      * Introduces this node to the others before its engine starts, so that members of a replaced
-     * cluster cannot elect a leader first. A member of the same cluster that runs has done so
-     * already, so its answer spares the wait for silent nodes. Writes nothing: {@link #join} acts
+     * cluster cannot elect a leader first. A running member of the same cluster has already made
+     * this check, so its answer ends the wait for silent nodes. Writes nothing: {@link #join} acts
      * on the answers.
      *
-     * <p>To be called before the node binds its port. A bound port answers nobody until the engine
-     * runs, so nodes that start together would wait for each other.
+     * <p>Must be called before the node binds its port. A bound port does not respond until the
+     * engine runs, so nodes that start together would wait for each other.
      */
     public void lookForSuccessor() throws NodeStartException {
-        Enrollment own = registry.now();
+        Enrollment own = registry.enrollment();
         Map<String, Endpoint> nodes = new HashMap<>(others());
         own.members().stream()
                 .filter(member -> !member.id().equals(settings.nodeId()))
@@ -220,24 +223,24 @@ public final class Joining {
         return ownRecord().isPresent();
     }
 
-    /** Returns this node at its configured address, as the cluster has it. */
+    /** Returns the member record that matches this node's id, disk and configured address. */
     private Optional<MemberRecord> ownRecord() throws NodeStartException {
-        Enrollment now = registry.now();
+        Enrollment enrollment = registry.enrollment();
         String address = settings.self().raftAddress();
-        return now.members().stream()
+        return enrollment.members().stream()
                 .filter(member -> member.id().equals(settings.nodeId()))
-                .filter(member -> member.disk().equals(now.disk()))
+                .filter(member -> member.disk().equals(enrollment.disk()))
                 .filter(member -> member.raftAddress().equals(address))
                 .findFirst();
     }
 
     /**
-     * A node that has missed its own change of address learns of it from any other member.
+     * Fetches the membership from peers, in case this node missed the change of its own address.
      *
-     * @throws NodeStartException if the cluster knows the node at another address
+     * @throws NodeStartException if the cluster still has a different address for this node
      */
     private void findNewAddress(BooleanSupplier isStopped) throws NodeStartException {
-        BooleanSupplier isOver = Polling.deadlineIn(ADDRESS_TIMEOUT);
+        BooleanSupplier deadlinePassed = Polling.deadlineIn(ADDRESS_TIMEOUT);
         try (Inquiry inquiry = inquiry()) {
             while (!isAtKnownAddress()) {
                 for (Answer answer : inquiry.ask(others(), registry.own()).values()) {
@@ -245,57 +248,61 @@ public final class Joining {
                         registry.learnMembersOf(answer.introduction());
                     }
                 }
-                if (isOver.getAsBoolean()) {
-                    throw movedWithoutNotice();
+                if (deadlinePassed.getAsBoolean()) {
+                    throw addressMismatch();
                 }
                 pause(isStopped);
             }
         }
     }
 
-    private NodeStartException movedWithoutNotice() throws NodeStartException {
+    private NodeStartException addressMismatch() throws NodeStartException {
         String id = settings.nodeId();
-        return StartErrors.movedWithoutNotice(
+        return StartErrors.addressMismatch(
                 id,
                 settings.self().raftAddress(),
-                registry.now().member(id).map(MemberRecord::raftAddress).orElse("no address"));
+                registry.enrollment()
+                        .member(id)
+                        .map(MemberRecord::raftAddress)
+                        .orElse("no address"));
     }
 
-    /** Returns this node as the engine names it. Only for a member. */
+    /** Returns this node's peer id in the engine. The node must be a member. */
     public PeerId self() throws NodeStartException {
         return ownRecord().map(Peers::of).orElse(settings.self().peer());
     }
 
     /**
-     * Returns the voters of a new cluster. If there is a log, its configuration counts instead. A
-     * node that was added has none: it waits for the leader, and does not vote before.
+     * Returns the initial voters of a new cluster; the configuration in an existing log takes
+     * precedence. A node that was added later gets none, so it does not vote until it hears from
+     * the leader.
      */
     public Configuration firstMembers() {
-        Enrollment now = registry.now();
+        Enrollment now = registry.enrollment();
         return now.version() > 0
                 ? new Configuration()
                 : new Configuration(now.members().stream().map(Peers::of).toList());
     }
 
     /**
-     * Compares the configured members with those in the log, unless the replicated state has them,
-     * and saves the enrollment if an older version has not.
+     * Checks the configured members against the log, unless membership is replicated. Also saves
+     * the enrollment if the directory comes from a version that did not.
      *
      * @throws NodeStartException if this node is not in the log
      */
     public void checkMembers(Set<String> inLog) throws NodeStartException {
-        if (registry.now().version() == 0) {
+        if (registry.enrollment().version() == 0) {
             MemberCheck.check(
                     settings,
                     inLog,
-                    registry.now()
+                    registry.enrollment()
                             .member(settings.nodeId())
                             .map(MemberRecord::raftAddress)
                             .orElse(""));
         }
         if (savedEnrollment().isEmpty()) {
             try {
-                registry.become(registry.now());
+                registry.become(registry.enrollment());
             } catch (IOException failure) {
                 throw DataDirectory.unusable(root, failure);
             }
@@ -306,8 +313,8 @@ public final class Joining {
             throws NodeStartException, IOException {
         Bootstrap bootstrap =
                 new Bootstrap(settings.nodeId(), Enrollment::randomId, settings.mayBootstrap());
-        while (!registry.now().isMember() && !registry.isSuperseded()) {
-            Enrollment own = registry.now();
+        while (!registry.enrollment().isMember() && !registry.isSuperseded()) {
+            Enrollment own = registry.enrollment();
             Step step = bootstrap.next(own, inquiry.ask(othersAndClaimant(), registry.own()));
             if (step instanceof Step.Join join) {
                 registry.become(own, join.member());
@@ -322,14 +329,14 @@ public final class Joining {
                                 .formatted(settings.nodeId(), wait.forWhat()));
                 pause(isStopped);
             } else if (step instanceof Step.AwaitCluster) {
-                logWait(noCluster());
+                logWait(noClusterMessage());
                 pause(isStopped);
             } else if (step instanceof Step.AwaitAddition awaited) {
                 registry.become(own, own.as(State.WAITING, "", own.members()));
                 logWait(
                         awaited.expectedAt().isEmpty()
-                                ? notAdded()
-                                : expected(awaited.expectedAt()));
+                                ? notAddedMessage()
+                                : awaitedMessage(awaited.expectedAt()));
                 pause(isStopped);
             }
         }
@@ -337,10 +344,10 @@ public final class Joining {
                 "Node {} is a member of cluster {}, whose id is {}",
                 settings.nodeId(),
                 settings.cluster(),
-                registry.now().cluster());
+                registry.enrollment().cluster());
     }
 
-    private String noCluster() {
+    private String noClusterMessage() {
         return ("Node %s has no data and finds no member of its cluster: start a member that has its"
                         + " data, or restore a backup. A new cluster would have no users and lower tokens; to bootstrap one anyway, %s")
                 .formatted(
@@ -348,7 +355,7 @@ public final class Joining {
                         settings.mayBootstrap() ? "empty " + root : "set \"bootstrap\" to true");
     }
 
-    private String expected(String address) throws NodeStartException {
+    private String awaitedMessage(String address) throws NodeStartException {
         Member self = settings.self();
         if (!address.equals(self.raftAddress())) {
             return "The cluster awaits node %s at %s, not at %s: correct \"members\", or run \"raft-lock members update %s --raft %s\""
@@ -358,7 +365,7 @@ public final class Joining {
         return "Node %s waits until its cluster adds it".formatted(settings.nodeId());
     }
 
-    private String notAdded() throws NodeStartException {
+    private String notAddedMessage() throws NodeStartException {
         Member self = settings.self();
         return "Node %s is not a member of its cluster yet: add it with \"raft-lock members add %s --raft %s --client %s\""
                 .formatted(self.id(), self.id(), self.raftAddress(), self.clientAddress());
@@ -370,7 +377,10 @@ public final class Joining {
                 .collect(Collectors.toMap(Member::id, member -> member.peer().getEndpoint()));
     }
 
-    /** A cluster that has grown or moved may live on nodes that the configuration does not name. */
+    /**
+     * Returns the configured peers and any member that has claimed this node. A cluster that has
+     * grown or moved may run on nodes missing from the configuration.
+     */
     private Map<String, Endpoint> othersAndClaimant() {
         Map<String, Endpoint> nodes = new HashMap<>(others());
         registry.claimant()
@@ -383,7 +393,7 @@ public final class Joining {
     }
 
     private void logWait(String what) {
-        waiting.run();
+        onWaiting.run();
         boolean isNew = !what.equals(loggedWait);
         if (isNew || System.nanoTime() - loggedNanos >= LOG_INTERVAL.toNanos()) {
             LOG.info(what);

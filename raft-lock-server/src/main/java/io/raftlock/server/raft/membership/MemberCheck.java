@@ -18,8 +18,8 @@ final class MemberCheck {
     /**
      * Logs a warning for each difference.
      *
-     * @param inLog addresses of the members in the log, which count
-     * @param known address of this node when it became a member, or empty
+     * @param inLog the member addresses in the log, which are authoritative
+     * @param known this node's address when it became a member, or empty
      * @throws NodeStartException if this node is not in the log, as its peers would ignore it
      */
     static void check(GroupSettings settings, Set<String> inLog, String known)

@@ -21,16 +21,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Knows which disks belong to the cluster, and refuses messages of all others. A member that
- * returns with another disk has forgotten which entries it acknowledged and for whom it voted, so
- * its requests and answers are ignored, even if it takes itself for a member. For use by any
- * thread.
+ * Tracks which disks belong to the cluster, and refuses messages from all others. A member that
+ * comes back with a different disk has forgotten its acknowledged entries and its vote, so its
+ * requests and responses are ignored even if it considers itself a member. Thread-safe.
  *
  * <p>The members come from the replicated state. A node that lags behind also learns them from
- * peers that have applied more: the newest version counts.
+ * peers that have applied more: the newest version wins.
  */
 public final class MemberRegistry implements Introductions {
-    /** Of members that are not from the replicated state, whose versions are log positions. */
+    /**
+     * The version reported by {@link #saved}. It is below all replicated versions, which are log
+     * positions.
+     */
     private static final long SAVED_VERSION = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRegistry.class);
@@ -46,104 +48,114 @@ public final class MemberRegistry implements Introductions {
     private final String nodeId;
     private final boolean mayBootstrap;
     private final Disk disk;
-    private final Runnable removed;
+    private final Runnable onRemoved;
     private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
-    /** Changed with the lock held, since saving it takes time; read by any thread. */
-    private volatile Enrollment now;
-
-    /** The last member of a cluster that has called this node as one of its own, before it was. */
-    private volatile @Nullable Introduction claimant;
-
-    private volatile Consumer<String> predecessorMet = node -> {};
+    /**
+     * Written under this object's lock, which is held while saving; read by any thread without it.
+     */
+    private volatile Enrollment enrollment;
 
     /**
-     * @param removed called once, when the node learns that it was removed from its cluster, or
+     * The last caller that listed this node in its cluster while this node was not yet a member.
+     */
+    private volatile @Nullable Introduction claimant;
+
+    private volatile Consumer<String> predecessorListener = node -> {};
+
+    /**
+     * Creates a registry with the node's current enrollment.
+     *
+     * @param onRemoved called once, when the node learns that it was removed from its cluster, or
      *     that the cluster was superseded
      */
     MemberRegistry(
             String group,
             String nodeId,
             boolean mayBootstrap,
-            Enrollment now,
+            Enrollment enrollment,
             Disk disk,
-            Runnable removed) {
+            Runnable onRemoved) {
         this.group = group;
         this.nodeId = nodeId;
         this.mayBootstrap = mayBootstrap;
-        this.now = now;
+        this.enrollment = enrollment;
         this.disk = disk;
-        this.removed = removed;
+        this.onRemoved = onRemoved;
     }
 
-    Enrollment now() {
-        return now;
+    Enrollment enrollment() {
+        return enrollment;
     }
 
     /** Returns the random id of the node's cluster, or an empty string if it is not known. */
     public String clusterId() {
-        Enrollment own = now;
+        Enrollment own = enrollment;
         return own.isMember() ? own.cluster() : "";
     }
 
-    /** Whether the node knows the id of its cluster, and so recognises nodes of others. */
+    /** Whether the node knows its cluster id, and so recognises nodes of other clusters. */
     public boolean knowsCluster() {
-        return !now.cluster().isEmpty();
+        return !enrollment.cluster().isEmpty();
     }
 
     /** Whether the cluster of this node was replaced by a restored one. */
     public boolean isSuperseded() {
-        return now.state() == State.SUPERSEDED;
+        return enrollment.state() == State.SUPERSEDED;
     }
 
-    /** Whether the cluster has members whose nodes have not shown up. */
+    /** Whether the cluster is still waiting for some members to start. */
     boolean awaitsMembers() {
-        return now.version() == 0 || !knowsAllDisks();
+        return enrollment.version() == 0 || !knowsAllDisks();
     }
 
-    /** Has the listener told the id of each node that answers for a cluster which this replaces. */
+    /**
+     * Sets the listener that receives the id of each node found running in a cluster that this one
+     * replaced.
+     */
     void onPredecessor(Consumer<String> listener) {
-        predecessorMet = listener;
+        predecessorListener = listener;
     }
 
-    /** Saves the base of the cluster's tokens if it has risen. May wait for the disk. */
+    /** Saves the cluster's token base if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
-        if (now.isMember() && epoch > now.origin().epoch()) {
-            boolean unused = save(now.with(now.origin().withEpochAtLeast(epoch)));
+        if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
+            boolean unused = save(enrollment.with(enrollment.origin().withEpochAtLeast(epoch)));
         }
     }
 
-    /** Acts on a node of a cluster that has replaced this one, or that this one has replaced. */
+    /** Handles a peer whose cluster is the successor or predecessor of this one. */
     void meet(Introduction peer) {
-        switch (Relation.of(new Introduction(group, nodeId, false, now), peer)) {
+        switch (Relation.of(new Introduction(group, nodeId, false, enrollment), peer)) {
             case SUCCESSOR -> supersede(peer.nodeId());
-            case PREDECESSOR -> predecessorMet.accept(peer.nodeId());
+            case PREDECESSOR -> predecessorListener.accept(peer.nodeId());
             case NONE -> {}
         }
     }
 
-    /** The node ends even if that cannot be saved. */
+    /** Marks this node as superseded and stops it, even if the mark cannot be saved. */
     private synchronized void supersede(String successor) {
-        if (now.isMember()) {
+        if (enrollment.isMember()) {
             LOG.warn("Node {} belongs to a restored cluster that replaces this one", successor);
-            Enrollment next = now.as(State.SUPERSEDED, now.cluster(), now.members());
+            Enrollment next =
+                    enrollment.as(State.SUPERSEDED, enrollment.cluster(), enrollment.members());
             boolean unused = save(next);
-            now = next;
-            removed.run();
+            enrollment = next;
+            onRemoved.run();
         }
     }
 
     /** Returns the addresses of all members but this node. */
     public List<Endpoint> others() {
-        return now.members().stream()
+        return enrollment.members().stream()
                 .filter(member -> !member.id().equals(nodeId))
                 .map(member -> Peers.endpoint(member.raftAddress()))
                 .toList();
     }
 
-    /** Returns the id of the member at that address, or an empty text. */
+    /** Returns the id of the member at that address, or an empty string. */
     public String idAt(Endpoint address) {
-        return now.members().stream()
+        return enrollment.members().stream()
                 .filter(member -> Peers.endpoint(member.raftAddress()).equals(address))
                 .map(MemberRecord::id)
                 .findFirst()
@@ -156,57 +168,58 @@ public final class MemberRegistry implements Introductions {
      */
     synchronized void become(Enrollment next) throws IOException, NodeStartException {
         disk.save(next);
-        now = next;
+        enrollment = next;
     }
 
     /**
-     * Does nothing if the enrollment is no longer {@code from}, because this node was invited
-     * meanwhile.
+     * Saves and adopts {@code next}, unless an invitation has replaced {@code from} in the
+     * meantime.
      */
     synchronized void become(Enrollment from, Enrollment next)
             throws IOException, NodeStartException {
-        if (now.equals(from) && !next.equals(from)) {
+        if (enrollment.equals(from) && !next.equals(from)) {
             become(next);
         }
     }
 
     /**
-     * Returns the members that this node has saved. Those that are being added count as voters, so
-     * the version is below all of the replicated state: whoever asks several nodes believes the
-     * others, and nobody takes a change for complete by this answer.
+     * Returns the members saved on this node's disk. Members being added appear as voters, so the
+     * result has a lower version than any replicated membership. A caller that asks several nodes
+     * then prefers the other responses, and does not conclude from this one that a change is
+     * complete.
      */
     public Membership saved() {
-        Enrollment last = now;
+        Enrollment last = enrollment;
         return last.version() == 0
                 ? Membership.UNKNOWN
                 : new Membership(SAVED_VERSION, 0, last.members(), List.of());
     }
 
-    /** Takes over the members of the replicated state. May wait for the disk. */
+    /** Adopts the replicated membership if it is newer. May block on disk I/O. */
     public void update(Membership membership) {
         learnMembers(membership.version(), membership.all());
     }
 
-    /** Takes over the members that a peer knows, if it belongs to this cluster and knows newer. */
+    /** Adopts a peer's membership if it is newer and the peer belongs to this cluster. */
     void learnMembersOf(Introduction peer) {
-        Enrollment its = peer.enrollment();
-        if (its.isMember() && !isOfAnotherCluster(peer)) {
-            learnMembers(its.version(), its.members());
-            if (its.origin().epoch() > now.origin().epoch()
-                    && its.cluster().equals(now.cluster())) {
-                raiseEpoch(its.origin().epoch());
+        Enrollment theirs = peer.enrollment();
+        if (theirs.isMember() && !isOfAnotherCluster(peer)) {
+            learnMembers(theirs.version(), theirs.members());
+            if (theirs.origin().epoch() > enrollment.origin().epoch()
+                    && theirs.cluster().equals(enrollment.cluster())) {
+                raiseEpoch(theirs.origin().epoch());
             }
         }
     }
 
     /** Returns the invitation to the cluster that this node is bootstrapping. */
     String invitation() {
-        return new Introduction(group, nodeId, true, now).text();
+        return new Introduction(group, nodeId, true, enrollment).text();
     }
 
     @Override
     public String own() {
-        return new Introduction(group, nodeId, false, now).text();
+        return new Introduction(group, nodeId, false, enrollment).text();
     }
 
     @Override
@@ -239,7 +252,7 @@ public final class MemberRegistry implements Introductions {
     }
 
     private boolean isClaimedBy(Introduction peer) {
-        Enrollment own = now;
+        Enrollment own = enrollment;
         return !own.isMember()
                 && peer.enrollment().isMember()
                 && peer.group().equals(group)
@@ -247,28 +260,31 @@ public final class MemberRegistry implements Introductions {
                         new Introduction(group, nodeId, false, own), peer.enrollment());
     }
 
-    /** Returns a member that has called this node, whose configuration may not name it. */
+    /**
+     * Returns the last member that called and listed this node in its cluster. It may be missing
+     * from this node's configuration.
+     */
     Optional<Introduction> claimant() {
         return Optional.ofNullable(claimant);
     }
 
     /** Saves the invitation before it is answered; if that fails, the node is not invited. */
-    private synchronized void accept(Introduction first) {
-        Enrollment draft = first.enrollment();
+    private synchronized void accept(Introduction inviter) {
+        Enrollment draft = inviter.enrollment();
         if (!mayBootstrap
-                || !now.hasSeenNoCluster()
-                || !first.group().equals(group)
-                || !Bootstrap.isFirst(first.nodeId(), now)
-                || !draft.hasSameAddresses(now)
-                || !draft.has(nodeId, now.disk())) {
+                || !enrollment.hasSeenNoCluster()
+                || !inviter.group().equals(group)
+                || !Bootstrap.isFirst(inviter.nodeId(), enrollment)
+                || !draft.hasSameAddresses(enrollment)
+                || !draft.has(nodeId, enrollment.disk())) {
             return;
         }
-        Enrollment invited = now.as(State.INVITED, draft.cluster(), draft.members());
-        if (!invited.equals(now)) {
+        Enrollment invited = enrollment.as(State.INVITED, draft.cluster(), draft.members());
+        if (!invited.equals(enrollment)) {
             try {
                 become(invited);
             } catch (IOException | NodeStartException | UncheckedIOException failure) {
-                LOG.error("The invitation of {} cannot be saved", first.nodeId(), failure);
+                LOG.error("The invitation of {} cannot be saved", inviter.nodeId(), failure);
             }
         }
     }
@@ -277,7 +293,7 @@ public final class MemberRegistry implements Introductions {
         if (peer != null) {
             meet(peer);
         }
-        if (!now.isMember()) {
+        if (!enrollment.isMember()) {
             return "node %s is not a member yet".formatted(nodeId);
         }
         if (peer == null) {
@@ -286,30 +302,31 @@ public final class MemberRegistry implements Introductions {
                     ? logRefusal("it does not send the id of its disk: upgrade it")
                     : null;
         }
-        Enrollment its = peer.enrollment();
+        Enrollment theirs = peer.enrollment();
         if (isOfAnotherCluster(peer)) {
             return logRefusal(
                     "node %s belongs to another cluster: correct \"members\" there or here"
                             .formatted(peer.nodeId()));
         }
         learnMembersOf(peer);
-        String objection = objection(peer.nodeId(), its);
+        String objection = objection(peer.nodeId(), theirs);
         if (objection != null) {
             return logRefusal(objection);
         }
-        return its.isMember() ? null : "node %s is not a member yet".formatted(peer.nodeId());
+        return theirs.isMember() ? null : "node %s is not a member yet".formatted(peer.nodeId());
     }
 
     /** Returns why the node does not belong to the cluster, or null if it does. */
-    private @Nullable String objection(String id, Enrollment its) {
-        Enrollment own = now;
+    private @Nullable String objection(String id, Enrollment theirs) {
+        Enrollment own = enrollment;
         MemberRecord known = own.member(id).orElse(null);
         if (!own.isMember()) {
             return "node %s is no longer a member".formatted(nodeId);
         }
         // Before the members were in the replicated state, a disk or a member may be unknown.
         boolean isUnknown = known == null || known.disk().isEmpty();
-        if (own.has(id, its.disk()) || (isUnknown && (own.version() == 0 || !its.isMember()))) {
+        if (own.has(id, theirs.disk())
+                || (isUnknown && (own.version() == 0 || !theirs.isMember()))) {
             return null;
         }
         return known == null
@@ -321,49 +338,50 @@ public final class MemberRegistry implements Introductions {
     }
 
     private boolean isOfAnotherCluster(Introduction peer) {
-        Enrollment its = peer.enrollment();
+        Enrollment theirs = peer.enrollment();
         return !peer.group().equals(group)
                 || (knowsCluster()
-                        && !its.cluster().isEmpty()
-                        && its.isMember()
-                        && !its.cluster().equals(now.cluster()));
+                        && !theirs.cluster().isEmpty()
+                        && theirs.isMember()
+                        && !theirs.cluster().equals(enrollment.cluster()));
     }
 
     private boolean knowsAllDisks() {
-        return now.members().stream().noneMatch(member -> member.disk().isEmpty());
+        return enrollment.members().stream().noneMatch(member -> member.disk().isEmpty());
     }
 
     private synchronized void learnMembers(long version, List<MemberRecord> members) {
-        if (!now.isMember() || version <= now.version()) {
+        if (!enrollment.isMember() || version <= enrollment.version()) {
             return;
         }
-        Enrollment next = now.with(version, members);
-        boolean isRemoved = !next.has(nodeId, now.disk());
-        if (save(isRemoved ? next.as(State.REMOVED, now.cluster(), members) : next) && isRemoved) {
-            removed.run();
+        Enrollment next = enrollment.with(version, members);
+        boolean isRemoved = !next.has(nodeId, enrollment.disk());
+        if (save(isRemoved ? next.as(State.REMOVED, enrollment.cluster(), members) : next)
+                && isRemoved) {
+            onRemoved.run();
         }
     }
 
     /**
-     * In a cluster made by a version without disk ids, members learn them from each other's
-     * answers.
+     * Records a peer's disk id. Members of a cluster that predates disk ids learn them from each
+     * other's responses.
      */
     private synchronized void learnDisk(Introduction peer) {
-        if (now.version() > 0 || !now.isMember()) {
+        if (enrollment.version() > 0 || !enrollment.isMember()) {
             return;
         }
-        Enrollment its = peer.enrollment();
-        String cluster = now.cluster().isEmpty() ? its.cluster() : now.cluster();
+        Enrollment theirs = peer.enrollment();
+        String cluster = enrollment.cluster().isEmpty() ? theirs.cluster() : enrollment.cluster();
         List<MemberRecord> members =
-                now.members().stream()
+                enrollment.members().stream()
                         .map(
                                 member ->
                                         member.id().equals(peer.nodeId()) && member.disk().isEmpty()
-                                                ? member.withDisk(its.disk())
+                                                ? member.withDisk(theirs.disk())
                                                 : member)
                         .toList();
-        Enrollment updated = now.as(State.MEMBER, cluster, members);
-        if (!updated.equals(now)) {
+        Enrollment updated = enrollment.as(State.MEMBER, cluster, members);
+        if (!updated.equals(enrollment)) {
             boolean unused = save(updated);
         }
     }
@@ -383,7 +401,7 @@ public final class MemberRegistry implements Introductions {
     private String logRefusal(String refusal) {
         long nanos = System.nanoTime();
         long last = loggedNanos.get();
-        if (now.isMember()
+        if (enrollment.isMember()
                 && nanos - last >= LOG_INTERVAL_NANOS
                 && loggedNanos.compareAndSet(last, nanos)) {
             LOG.warn("Messages of a node are ignored: {}", refusal);

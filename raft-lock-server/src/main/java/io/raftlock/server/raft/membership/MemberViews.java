@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Describes the members as this node sees them. For use by any thread; nothing here blocks. */
+/** Describes the members as this node sees them. Thread-safe; nothing here blocks. */
 public final class MemberViews {
     /** The view of a node that is not a member of a cluster. */
     public static final ClusterView NONE = new ClusterView("", List.of());
@@ -28,7 +28,9 @@ public final class MemberViews {
     private final PeerPings pings;
 
     /**
-     * @param clientAddress of this node, by its configuration
+     * Creates the views of a node.
+     *
+     * @param clientAddress this node's configured client address
      */
     public MemberViews(
             String nodeId, String clientAddress, MemberRegistry registry, PeerPings pings) {
@@ -39,13 +41,13 @@ public final class MemberViews {
     }
 
     /**
-     * Returns the view.
+     * Returns this node's view of the cluster.
      *
-     * @param membership the newest that this node knows; while it is unknown, the members in the
-     *     data directory count
+     * @param membership the newest membership that this node has; if it is unknown, the members
+     *     saved in the data directory are used
      */
     public ClusterView of(Membership membership) {
-        Enrollment own = registry.now();
+        Enrollment own = registry.enrollment();
         if (!own.isMember()) {
             return NONE;
         }
@@ -66,10 +68,11 @@ public final class MemberViews {
     public static List<Response.Member> describe(Membership membership) {
         List<Response.Member> members = new ArrayList<>();
         for (MemberRecord voter : membership.voters()) {
-            boolean leaves = membership.steps().contains(new MembershipStep.Remove(voter.id()));
+            boolean isLeaving = membership.steps().contains(new MembershipStep.Remove(voter.id()));
             members.add(
                     new Response.Member(
-                            voter.addresses(), leaves ? MemberState.LEAVING : MemberState.VOTER));
+                            voter.addresses(),
+                            isLeaving ? MemberState.LEAVING : MemberState.VOTER));
         }
         for (MembershipStep step : membership.steps()) {
             if (step instanceof MembershipStep.Add add) {

@@ -37,14 +37,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Carries out changes of the membership while this node leads, whoever led when they began: each
- * step is tried until the engine confirms it, and then recorded. Owned by a thread of its own,
- * which may wait for other nodes.
+ * Performs membership changes while this node leads, including those begun by earlier leaders. Each
+ * step is retried until the engine confirms it, and then recorded. Owned by a dedicated thread,
+ * which may block on other nodes.
  */
 public final class MembershipChanger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanger.class);
 
-    private static final long TURN_MILLIS = 200;
+    private static final long ADVANCE_INTERVAL_MILLIS = 200;
     private static final int MAX_REQUESTS = 16;
 
     /** The group in which this node takes part. */
@@ -54,7 +54,7 @@ public final class MembershipChanger implements AutoCloseable {
 
         Membership membership();
 
-        /** Returns the format that all members read. */
+        /** Returns the cluster's log format, which all members can read. */
         int format();
 
         /** Returns the running engine. */
@@ -81,13 +81,13 @@ public final class MembershipChanger implements AutoCloseable {
     private final ClientAddressGuard addressGuard;
 
     // Owned by the thread.
-    private boolean isTurnSet;
+    private boolean isAdvanceScheduled;
     private boolean isEngineBusy;
 
     /** The membership whose first step the engine has done, so that it only has to be recorded. */
     private @Nullable Membership confirmed;
 
-    /** Why each member that is being added is waited for, as last logged. */
+    /** The last logged reason for waiting on each new member, by id. */
     private final Map<String, String> loggedWaits = new HashMap<>();
 
     public MembershipChanger(GroupSettings settings, MemberRegistry registry, Group group) {
@@ -100,30 +100,30 @@ public final class MembershipChanger implements AutoCloseable {
                 new ScheduledThreadPoolExecutor(
                         1,
                         task -> {
-                            Thread made = new Thread(task, "raft-members");
-                            made.setDaemon(true);
-                            return made;
+                            Thread daemon = new Thread(task, "raft-members");
+                            daemon.setDaemon(true);
+                            return daemon;
                         });
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     // -- any thread
 
-    /** Looks for something to do, as this node has begun to lead. */
+    /** Resumes any pending change. Called when this node becomes the leader. */
     public void wake() {
-        execute(this::turn);
+        execute(this::advance);
     }
 
-    /** The replicated state has another membership. */
+    /** Called when the replicated membership changes. */
     public void changed(Membership membership) {
         execute(
                 () -> {
-                    List<MemberRecord> before = registry.now().members();
+                    List<MemberRecord> before = registry.enrollment().members();
                     registry.update(membership);
                     before.stream()
                             .filter(member -> membership.member(member.id()).isEmpty())
-                            .forEach(this::sayFarewell);
-                    turn();
+                            .forEach(this::notifyRemoved);
+                    advance();
                 });
     }
 
@@ -148,11 +148,13 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private void execute(Runnable task) {
-        execute(task, () -> LOG.debug("The node stops"));
+        execute(task, () -> LOG.debug("Task dropped, as the node is stopping"));
     }
 
-    /** Runs the first task on the thread, or the second one at once if the thread has ended. */
-    private void execute(Runnable task, Runnable ended) {
+    /**
+     * Runs {@code task} on the owning thread, or {@code onRejected} on the caller's after shutdown.
+     */
+    private void execute(Runnable task, Runnable onRejected) {
         try {
             thread.execute(
                     () -> {
@@ -160,11 +162,11 @@ public final class MembershipChanger implements AutoCloseable {
                             task.run();
                         } catch (RuntimeException failure) {
                             LOG.warn("Retrying a membership change", failure);
-                            setTurn();
+                            scheduleAdvance();
                         }
                     });
         } catch (RejectedExecutionException stopped) {
-            ended.run();
+            onRejected.run();
         }
     }
 
@@ -178,30 +180,30 @@ public final class MembershipChanger implements AutoCloseable {
 
     private void start(MembershipChange change, Consumer<Response> answer) {
         long term = group.leaderTerm();
-        Membership now = group.membership();
+        Membership current = group.membership();
         if (term == 0) {
             answer.accept(new Response.NotLeader(""));
             return;
         }
-        if (!now.isKnown()) {
+        if (!current.isKnown()) {
             answer.accept(
                     refused(
                             "the cluster does not store its membership yet: upgrade all nodes, and"
                                     + " try again when all are up"));
             return;
         }
-        ChangePlan plan = plan(now, change);
+        ChangePlan plan = plan(current, change);
         if (plan instanceof ChangePlan.Refusal refusal) {
             answer.accept(refused(refusal.reason()));
         } else if (plan instanceof ChangePlan.Next next) {
             start(term, next, answer);
         } else {
-            answer.accept(new Response.ChangeAccepted(now.version()));
+            answer.accept(new Response.ChangeAccepted(current.version()));
         }
     }
 
-    private ChangePlan plan(Membership now, MembershipChange change) {
-        ChangePlan plan = ChangePlan.of(now, change, alive(now));
+    private ChangePlan plan(Membership current, MembershipChange change) {
+        ChangePlan plan = ChangePlan.of(current, change, alive(current));
         if (plan instanceof ChangePlan.Next && change instanceof MembershipChange.Update update) {
             return ClientAddressGuard.objectionToUpdate(group.members(), update.member())
                     .<ChangePlan>map(ChangePlan.Refusal::new)
@@ -243,19 +245,19 @@ public final class MembershipChanger implements AutoCloseable {
         return new Response.Refused(ErrorCode.CHANGE_REFUSED, why);
     }
 
-    private Set<String> alive(Membership now) {
+    private Set<String> alive(Membership current) {
         try {
             List<PeerId> answering = group.node().listAlivePeers();
-            return now.voters().stream()
+            return current.voters().stream()
                     .filter(voter -> answering.contains(Peers.of(voter)))
                     .map(MemberRecord::id)
                     .collect(Collectors.toSet());
-        } catch (IllegalStateException leadsNoMore) {
+        } catch (IllegalStateException notLeader) {
             return Set.of();
         }
     }
 
-    /** Returns the membership with the disk of the node that is added first. */
+    /** Returns the membership with the disk id set in its first step, which must be an addition. */
     private static Membership withDisk(Membership membership, String disk) {
         List<MembershipStep> steps = new ArrayList<>(membership.steps());
         MembershipStep.Add add = (MembershipStep.Add) steps.get(0);
@@ -265,54 +267,54 @@ public final class MembershipChanger implements AutoCloseable {
 
     // -- steps
 
-    private void setTurn() {
-        if (!isTurnSet && !thread.isShutdown()) {
-            isTurnSet = true;
+    private void scheduleAdvance() {
+        if (!isAdvanceScheduled && !thread.isShutdown()) {
+            isAdvanceScheduled = true;
             thread.schedule(
                     () -> {
-                        isTurnSet = false;
+                        isAdvanceScheduled = false;
                         wake();
                     },
-                    TURN_MILLIS,
+                    ADVANCE_INTERVAL_MILLIS,
                     TimeUnit.MILLISECONDS);
         }
     }
 
-    private void turn() {
+    private void advance() {
         long term = group.leaderTerm();
-        Membership now = group.membership();
-        // While the log is replayed, the state has addresses of the past.
-        if (now.isKnown()
-                && now.version() >= registry.now().version()
+        Membership current = group.membership();
+        // During log replay, the state may contain outdated addresses.
+        if (current.isKnown()
+                && current.version() >= registry.enrollment().version()
                 && addressGuard.check(group.members(), term, System.nanoTime())) {
-            setTurn();
+            scheduleAdvance();
         }
-        if (term == 0 || (now.isKnown() && now.steps().isEmpty())) {
+        if (term == 0 || (current.isKnown() && current.steps().isEmpty())) {
             loggedWaits.clear();
             newcomers.close();
             return;
         }
-        setTurn();
-        if (!now.isKnown()) {
-            proposeFirst(term);
+        scheduleAdvance();
+        if (!current.isKnown()) {
+            proposeInitialMembership(term);
             return;
         }
-        // Without a new entry, the engine can wait for ever for a node that has caught up already.
+        // Without a new entry, the engine can wait forever for a node that has caught up already.
         group.propose(term, new Command.Stamp(), verdict -> {});
-        if (confirmed != null && confirmed.version() == now.version()) {
+        if (confirmed != null && confirmed.version() == current.version()) {
             propose(term, confirmed.afterNext());
         } else if (!isEngineBusy) {
-            if (now.steps().get(0) instanceof MembershipStep.Remove remove) {
-                remove(term, now, remove);
+            if (current.steps().get(0) instanceof MembershipStep.Remove remove) {
+                remove(term, current, remove);
             } else {
-                addAny(term, now);
+                addAny(term, current);
             }
         }
     }
 
-    /** Sets the membership of a cluster that has none yet, once all disks are known. */
-    private void proposeFirst(long term) {
-        Enrollment own = registry.now();
+    /** Proposes the cluster's first replicated membership, once all disk ids are known. */
+    private void proposeInitialMembership(long term) {
+        Enrollment own = registry.enrollment();
         boolean isComplete =
                 own.members().stream().noneMatch(member -> member.disk().isEmpty())
                         && Set.copyOf(voters())
@@ -325,7 +327,7 @@ public final class MembershipChanger implements AutoCloseable {
         }
     }
 
-    /** Versions that did not save the client addresses have them in their configuration. */
+    /** Fills in the client address from the configuration, since older versions did not save it. */
     private MemberRecord withClient(MemberRecord member) {
         return settings.members().stream()
                 .filter(configured -> configured.id().equals(member.id()))
@@ -349,14 +351,17 @@ public final class MembershipChanger implements AutoCloseable {
         group.propose(term, new Command.SetMembership(next), verdict -> {});
     }
 
-    /** Goes on with whichever new member is there, so that a missing one holds up no other. */
-    private void addAny(long term, Membership now) {
-        List<MembershipStep.Add> additions = now.nextAdditions();
+    /**
+     * Advances the addition of whichever new member is ready, so that a missing one does not block
+     * the others.
+     */
+    private void addAny(long term, Membership current) {
+        List<MembershipStep.Add> additions = current.nextAdditions();
         List<PeerId> voters = voters();
         for (MembershipStep.Add add : additions) {
             if (voters.contains(Peers.of(add.member()))) {
-                // It has its vote already, which is recorded even if its node is gone.
-                change(term, now.withFirst(add), add.member(), true);
+                // It is already a voter, which must be recorded even if the node is down.
+                change(term, current.withFirst(add), add.member(), true);
                 return;
             }
         }
@@ -370,58 +375,60 @@ public final class MembershipChanger implements AutoCloseable {
                                                 member -> Peers.endpoint(member.raftAddress()))));
         for (MembershipStep.Add add : additions) {
             Answer answer = answers.getOrDefault(add.member().id(), Answer.none("no answer"));
-            if (add(term, now.withFirst(add), add.member(), answer)) {
+            if (add(term, current.withFirst(add), add.member(), answer)) {
                 return;
             }
         }
     }
 
     /** Takes the next step of the first addition; returns false if its node is not ready for it. */
-    private boolean add(long term, Membership now, MemberRecord member, Answer answer) {
+    private boolean add(long term, Membership current, MemberRecord member, Answer answer) {
         Introduction found = answer.introduction();
         if (found == null || !found.nodeId().equals(member.id())) {
-            await(member, found == null ? answer.failure() : "node " + found.nodeId() + " answers");
+            logWait(
+                    member,
+                    found == null ? answer.failure() : "node " + found.nodeId() + " answers");
             return false;
         }
         String disk = found.enrollment().disk();
         if (member.disk().isEmpty()) {
             if (found.enrollment().state() == State.WAITING) {
-                propose(term, withDisk(now, disk));
+                propose(term, withDisk(current, disk));
                 return true;
             }
             if (found.enrollment().isMember()) {
-                await(member, "it already has cluster data, but needs an empty data directory");
+                logWait(member, "it already has cluster data, but needs an empty data directory");
             }
         } else if (!member.disk().equals(disk)) {
-            await(member, "it has returned with a different disk: cancel, and add it again");
+            logWait(member, "it has returned with a different disk: cancel, and add it again");
         } else if (found.enrollment().isMember()) {
             loggedWaits.remove(member.id());
-            change(term, now, member, true);
+            change(term, current, member, true);
             return true;
         }
         return false;
     }
 
-    private void await(MemberRecord member, String why) {
+    private void logWait(MemberRecord member, String why) {
         if (!why.equals(loggedWaits.put(member.id(), why))) {
             LOG.info("Waits for {} at {}: {}", member.id(), member.raftAddress(), why);
         }
     }
 
-    private void remove(long term, Membership now, MembershipStep.Remove step) {
-        MemberRecord member = now.voter(step.id()).orElseThrow();
+    private void remove(long term, Membership current, MembershipStep.Remove step) {
+        MemberRecord member = current.voter(step.id()).orElseThrow();
         if (Peers.of(member).equals(group.node().getNodeId().getPeerId())) {
             // The next leader removes this node.
             group.transferLeadership();
         } else {
-            change(term, now, member, false);
+            change(term, current, member, false);
         }
     }
 
     /** Has the engine add or remove a voter, and records it when a majority has confirmed it. */
-    private void change(long term, Membership now, MemberRecord member, boolean isAdded) {
-        // If the engine has done it before, it confirms that. It would count a peer twice that is
-        // added twice.
+    private void change(long term, Membership current, MemberRecord member, boolean isAdded) {
+        // Repeating a completed change is harmless: the engine confirms it again. Use a set,
+        // because the engine would count a duplicate peer twice.
         Set<PeerId> next = new LinkedHashSet<>(voters());
         if (isAdded) {
             next.add(Peers.of(member));
@@ -434,7 +441,7 @@ public final class MembershipChanger implements AutoCloseable {
                                 () -> {
                                     isEngineBusy = false;
                                     if (status.isOk()) {
-                                        done(term, now, member, isAdded);
+                                        done(term, current, member, isAdded);
                                     } else {
                                         LOG.debug("{} is tried again: {}", member, status);
                                     }
@@ -443,17 +450,17 @@ public final class MembershipChanger implements AutoCloseable {
         isEngineBusy = true;
     }
 
-    private void done(long term, Membership now, MemberRecord member, boolean isAdded) {
-        confirmed = now;
+    private void done(long term, Membership current, MemberRecord member, boolean isAdded) {
+        confirmed = current;
         LOG.info("{} {}", member.id(), isAdded ? "votes" : "has no vote any more");
-        propose(term, now.afterNext());
+        propose(term, current.afterNext());
     }
 
     /**
-     * Introduces this node to one that was removed, which learns from that that it has to end. If
-     * it is down, it learns so when it starts.
+     * Sends an introduction to a removed node, which learns of its removal and shuts down. A node
+     * that is down finds out at its next start.
      */
-    private void sayFarewell(MemberRecord removed) {
+    private void notifyRemoved(MemberRecord removed) {
         if (!removed.id().equals(settings.nodeId())) {
             Answer unused = newcomers.ask(removed.id(), removed.raftAddress());
         }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * Asks nodes that are not members yet, or no more. Connects when needed, and again after {@link
- * #close}. Owned by the thread that changes the membership, which may wait here for an answer.
+ * Contacts nodes that are being added or have been removed. Connects on demand, even after {@link
+ * #close}. Owned by the {@link MembershipChanger} thread, which may block here for a response.
  */
 final class Newcomers implements AutoCloseable {
     private final GroupSettings settings;
@@ -30,7 +30,7 @@ final class Newcomers implements AutoCloseable {
      * Whether a node can be added.
      *
      * @param objection why not, for the operator; empty if it can
-     * @param disk of the node, if it can be added
+     * @param disk the node's disk id, if it can be added
      */
     record Check(String objection, String disk) {}
 
@@ -38,52 +38,52 @@ final class Newcomers implements AutoCloseable {
         Answer answer = ask(member.id(), member.raft());
         Introduction found = answer.introduction();
         if (found == null) {
-            return no(
+            return refused(
                     "no new node answers at %s (%s): start %s there with an empty data directory and the same \"cluster\" and \"tls\" settings as the others, and try again"
                             .formatted(member.raft(), answer.failure(), member.id()));
         }
         if (!found.nodeId().equals(member.id())) {
-            return no(
+            return refused(
                     "the node at %s is %s, not %s: correct the id or the address"
                             .formatted(member.raft(), found.nodeId(), member.id()));
         }
         if (found.enrollment().state() == State.EMPTY) {
-            return no(
+            return refused(
                     "%s has not found the cluster yet: check that its \"members\" includes a running member, and try again"
                             .formatted(member.id()));
         }
         if (found.enrollment().state() != State.WAITING) {
-            return no(
+            return refused(
                     "%s at %s already has cluster data: start it with an empty data directory"
                             .formatted(member.id(), member.raft()));
         }
         String configured =
                 found.enrollment().member(member.id()).map(MemberRecord::raftAddress).orElse("");
         if (!configured.equals(member.raft())) {
-            return no(
+            return refused(
                     "%s has the raft address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), configured, member.raft()));
         }
         String client =
                 found.enrollment().member(member.id()).map(MemberRecord::clientAddress).orElse("");
         if (!client.isEmpty() && !client.equalsIgnoreCase(member.client())) {
-            return no(
+            return refused(
                     "%s has the client address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), client, member.client()));
         }
         return new Check("", found.enrollment().disk());
     }
 
-    private static Check no(String why) {
+    private static Check refused(String why) {
         return new Check(why, "");
     }
 
-    /** Introduces this node to another, and returns who that one is. */
+    /** Exchanges introductions with one node. */
     Answer ask(String id, String address) {
         return ask(Map.of(id, Peers.endpoint(address))).getOrDefault(id, Answer.none("no answer"));
     }
 
-    /** Asks several nodes at once; both maps are by id. */
+    /** Asks several nodes at once; both maps are keyed by node id. */
     Map<String, Answer> ask(Map<String, Endpoint> nodes) {
         if (inquiry == null) {
             inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));

@@ -3,9 +3,9 @@ package io.raftlock.server.raft.membership;
 /**
  * Whether a cluster began with a restore, as its members tell other nodes.
  *
- * @param epoch the highest base of the cluster's tokens that the node knows; 0 if it was
+ * @param epoch the cluster's highest token base known to this node, or 0 if the cluster was
  *     bootstrapped. Of two clusters, the one with the higher epoch is the successor
- * @param graceMillis the length of its grace period; 0 if unknown
+ * @param graceMillis the length of its restore grace period; 0 if unknown
  * @param tokenLead how far its first tokens were ahead of the clock, as after {@code --above}
  */
 record Origin(long epoch, long graceMillis, long tokenLead) {

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
 
-/** Members as the engine names them: by address and incarnation. */
+/** Converts members to the engine's peer ids, which consist of an address and an incarnation. */
 final class Peers {
     private Peers() {}
 

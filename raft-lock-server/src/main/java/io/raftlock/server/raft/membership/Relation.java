@@ -4,40 +4,43 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.membership.Enrollment.State;
 
 /**
- * What the cluster of another node is to that of this one. Two clusters compete for the same
- * clients if they have the same name, and one counts the other's node as a member, by id and
- * address. Only then may one end the other: a name alone, or a reused IP address, proves nothing.
+ * How a peer's cluster relates to this node's. Two clusters compete for the same clients if they
+ * have the same name, and one counts the other's node as a member, by id and address. Only then may
+ * one shut down the other: a name alone, or a reused IP address, proves nothing.
  */
 enum Relation {
-    /** The same cluster, none at all, or one that has nothing to do with this. */
+    /** The peer is in the same cluster, an unrelated one, or none. */
     NONE,
 
-    /** It has replaced this cluster, which must never serve again. */
+    /** The peer's cluster has replaced this one, which must never serve again. */
     SUCCESSOR,
 
-    /** This cluster has replaced it, and its clients may still hold locks. */
+    /** This cluster has replaced the peer's, whose clients may still hold locks. */
     PREDECESSOR;
 
     static Relation of(Introduction self, Introduction peer) {
         Enrollment own = self.enrollment();
-        Enrollment its = peer.enrollment();
-        // A node that this very introduction has ended answers as superseded.
+        Enrollment theirs = peer.enrollment();
+        // A peer that was superseded by this very introduction already reports that state.
         boolean competes =
                 own.isMember()
-                        && (its.isMember() || its.state() == State.SUPERSEDED)
+                        && (theirs.isMember() || theirs.state() == State.SUPERSEDED)
                         && peer.group().equals(self.group())
-                        && !its.cluster().equals(own.cluster())
-                        && (isListed(self, its) || isListed(peer, own));
+                        && !theirs.cluster().equals(own.cluster())
+                        && (isListed(self, theirs) || isListed(peer, own));
         if (!competes) {
             return NONE;
         }
-        if (its.origin().epoch() > own.origin().epoch()) {
-            return its.isMember() ? SUCCESSOR : NONE;
+        if (theirs.origin().epoch() > own.origin().epoch()) {
+            return theirs.isMember() ? SUCCESSOR : NONE;
         }
         return own.origin().epoch() > 0 ? PREDECESSOR : NONE;
     }
 
-    /** Whether the other has that node as a member, at the address that the node gives itself. */
+    /**
+     * Whether {@code other} lists the node as a member, at the address that the node itself
+     * reports.
+     */
     static boolean isListed(Introduction node, Enrollment other) {
         return node.enrollment()
                 .member(node.nodeId())

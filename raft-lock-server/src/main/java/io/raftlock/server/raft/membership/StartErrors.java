@@ -3,11 +3,13 @@ package io.raftlock.server.raft.membership;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 
-/** Why a node must not take part in its cluster, and what the operator can do. */
+/**
+ * Startup errors that explain why a node must not join its cluster, and what the operator can do.
+ */
 public final class StartErrors {
     private StartErrors() {}
 
-    /** Says that a restored cluster has replaced that of the node. */
+    /** Returns the message for a node whose cluster was replaced by a restored one. */
     public static String superseded(GroupSettings settings) {
         return ("node %s has the data of a cluster that \"restore\" or \"recover\" has replaced,"
                         + " and must not serve again: to join the new cluster, move %s away and"
@@ -22,19 +24,21 @@ public final class StartErrors {
                 .formatted(settings.nodeId(), settings.storage().directory());
     }
 
-    /** Returns the failure of a start that no later start with the same data will get past. */
+    /** Returns a permanent startup failure: restarting with the same data cannot succeed. */
     public static NodeStartException forGood(String what) {
         return new NodeStartException(what, new NodeRemovedException(what));
     }
 
-    static NodeStartException filledMeanwhile(GroupSettings settings) {
+    static NodeStartException noLongerEmpty(GroupSettings settings) {
         return new NodeStartException(
                 "data directory %s was empty when node %s started, and has data now: start the node again"
                         .formatted(settings.storage().directory(), settings.nodeId()));
     }
 
     /**
-     * @param witness the member that knows the node with another disk
+     * Returns the error for a member that has lost its data.
+     *
+     * @param witness the member that has a different disk id for this node
      */
     static NodeStartException lostDisk(GroupSettings settings, String witness) {
         return new NodeStartException(
@@ -51,9 +55,11 @@ public final class StartErrors {
     }
 
     /**
-     * @param known where the cluster has the node
+     * Returns the error for a node whose address changed without a membership update.
+     *
+     * @param known the node's address in the cluster's membership
      */
-    static NodeStartException movedWithoutNotice(String id, String configured, String known) {
+    static NodeStartException addressMismatch(String id, String configured, String known) {
         return new NodeStartException(
                 ("\"members\" has node %s at %s, but its cluster has it at %s: restore that address,"
                                 + " or tell the cluster with \"raft-lock members update %s --raft %s\", and"

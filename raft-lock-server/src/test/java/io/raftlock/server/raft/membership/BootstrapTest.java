@@ -95,7 +95,7 @@ class BootstrapTest {
         /** Lets the node ask its peers once; returns the step that follows. */
         Step turn(String id) {
             MemberRegistry own = running.get(id);
-            Enrollment before = own.now();
+            Enrollment before = own.enrollment();
             Step step =
                     new Bootstrap(id, () -> "cluster" + ++drawn, true)
                             .next(before, tell(id, own.own()));
@@ -118,7 +118,7 @@ class BootstrapTest {
         void settle() {
             for (int round = 0; round < 10; round++) {
                 for (String id : List.copyOf(running.keySet())) {
-                    if (running.containsKey(id) && !running.get(id).now().isMember()) {
+                    if (running.containsKey(id) && !running.get(id).enrollment().isMember()) {
                         turn(id);
                     }
                 }
@@ -126,7 +126,7 @@ class BootstrapTest {
         }
 
         long members() {
-            return running.values().stream().filter(node -> node.now().isMember()).count();
+            return running.values().stream().filter(node -> node.enrollment().isMember()).count();
         }
     }
 
@@ -222,7 +222,7 @@ class BootstrapTest {
     void anInvitedNodeBecomesAMemberWhenItReachesOne() {
         Nodes nodes = new Nodes();
         IDS.forEach(nodes::start);
-        while (!nodes.running.get("n1").now().isMember()) {
+        while (!nodes.running.get("n1").enrollment().isMember()) {
             nodes.turn("n1");
         }
         nodes.turn("n2");
@@ -276,7 +276,7 @@ class BootstrapTest {
 
         MemberRegistry member = nodes.running.get("n2");
         four.clear();
-        four.addAll(member.now().members());
+        four.addAll(member.enrollment().members());
         four.add(member("n4", "n4.test:7101", ""));
         member.update(membership(7, four));
         assertThat(bootstrap.next(fourth, nodes.tell("n4", "")))
@@ -297,14 +297,14 @@ class BootstrapTest {
     void theNewestMembersCountAndAMemberThatIsNotAmongThemHasToEnd() {
         Nodes nodes = started();
         List<MemberRecord> rest =
-                nodes.running.get("n1").now().members().stream()
+                nodes.running.get("n1").enrollment().members().stream()
                         .filter(member -> !member.id().equals("n3"))
                         .toList();
         nodes.running.get("n1").update(membership(7, rest));
         assertThat(nodes.running.get("n1").checkCaller(nodes.running.get("n3").own()))
                 .contains("n3 was removed");
         assertThat(nodes.running.get("n2").checkPeer(nodes.running.get("n1").own())).isNull();
-        assertThat(nodes.running.get("n2").now().version()).isEqualTo(7);
+        assertThat(nodes.running.get("n2").enrollment().version()).isEqualTo(7);
 
         nodes.running.get("n3").checkPeer(nodes.running.get("n1").own());
         assertThat(nodes.disks.get("n3").state()).isEqualTo(State.REMOVED);
@@ -315,7 +315,7 @@ class BootstrapTest {
         Nodes nodes = started();
         nodes.loseDisk("n1");
         nodes.start("n1");
-        Enrollment other = nodes.running.get("n2").now();
+        Enrollment other = nodes.running.get("n2").enrollment();
         nodes.running.put(
                 "n2", new MemberRegistry("other", "n2", true, other, next -> {}, () -> {}));
         nodes.running.remove("n3");
@@ -348,7 +348,7 @@ class BootstrapTest {
                     nodes.start(id);
                 } else if (!nodes.running.containsKey(id)) {
                     nodes.start(id);
-                } else if (!nodes.running.get(id).now().isMember()) {
+                } else if (!nodes.running.get(id).enrollment().isMember()) {
                     nodes.turn(id);
                 }
             }
