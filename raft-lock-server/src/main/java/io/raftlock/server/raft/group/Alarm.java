@@ -2,7 +2,7 @@ package io.raftlock.server.raft.group;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs a task at the time that was set, any number of times, on a thread of its own. */
+/** A reusable one-shot timer that runs a task on a dedicated thread. */
 final class Alarm {
     private final Runnable task;
     private final Thread thread;
@@ -22,9 +22,9 @@ final class Alarm {
     }
 
     /**
-     * Sets the time, unless one is set already: then that one stays. For any thread, one at a time.
+     * Sets the alarm, unless it is already set. Any thread may call this, but only one at a time.
      *
-     * @param atNanos as in {@link System#nanoTime}
+     * @param atNanos when to run the task, by {@link System#nanoTime}
      */
     void set(long atNanos) {
         if (!isSet) {
@@ -53,7 +53,7 @@ final class Alarm {
             if (left > 0) {
                 LockSupport.parkNanos(this, left);
             } else {
-                // Before the task, which may set the alarm again.
+                // Clear the flag first, as the task may set the alarm again.
                 isSet = false;
                 task.run();
             }

@@ -70,6 +70,8 @@ final class ApplyAdapter extends StateMachineAdapter {
             SnapshotTrigger trigger, Runnable request, Executor writer, Consumer<LogId> loaded) {}
 
     /**
+     * Creates the adapter.
+     *
      * @param newestFormat the newest format that this node reads
      */
     ApplyAdapter(
@@ -101,7 +103,7 @@ final class ApplyAdapter extends StateMachineAdapter {
             applyOne(entries);
             entries.next();
         }
-        listeners.tell(LogListener::batchEnded);
+        listeners.notifyListeners(LogListener::batchEnded);
         if (snapshots.trigger().isDue(state.read(ApplyAdapter::records))) {
             snapshots.request().run();
         }
@@ -117,18 +119,18 @@ final class ApplyAdapter extends StateMachineAdapter {
             listeners.beforeEntry(index);
             if (entries.getTerm() != appliedTerm) {
                 appliedTerm = entries.getTerm();
-                listeners.tell(listener -> listener.termBegan(appliedTerm));
+                listeners.notifyListeners(listener -> listener.termBegan(appliedTerm));
             }
             if (entries.done() instanceof PendingEntry pending) {
                 metrics.commits().record(System.nanoTime() - pending.proposedNanos());
                 Applied applied = state.apply(index, pending.entry());
-                listeners.show(entries);
+                listeners.notifyObservers(entries);
                 pending.applied(applied.outcomes());
                 applied(index, pending.entry(), applied);
             } else {
                 Entry entry = EntryCodec.decode(entries.getData(), newestFormat);
                 Applied applied = state.apply(index, entry);
-                listeners.show(entries);
+                listeners.notifyObservers(entries);
                 applied(index, entry, applied);
             }
             listeners.afterEntry(index);
@@ -145,7 +147,7 @@ final class ApplyAdapter extends StateMachineAdapter {
 
     private void applied(long index, Entry entry, Applied applied) {
         snapshots.trigger().applied(applied.outcomes().size());
-        listeners.tell(listener -> listener.applied(index, entry, applied));
+        listeners.notifyListeners(listener -> listener.applied(index, entry, applied));
     }
 
     // -- leadership
@@ -153,19 +155,19 @@ final class ApplyAdapter extends StateMachineAdapter {
     @Override
     public void onLeaderStart(long term) {
         Snapshot now = state.snapshot();
-        // The listener first: it sets the cluster clock, which stamps the first entry.
-        listeners.tell(listener -> listener.leaderStarted(term, now));
+        // Notify the listeners first, to set the cluster clock before it stamps the first entry.
+        listeners.notifyListeners(listener -> listener.leaderStarted(term, now));
         leaderHint.selfLeads(term);
         metrics.leaderKnown(term);
         proposer.leaderStarted(term);
-        listeners.tell(LogListener::leaderReady);
+        listeners.notifyListeners(LogListener::leaderReady);
     }
 
     @Override
     public void onLeaderStop(Status status) {
         proposer.leaderStopped();
         leaderHint.nobodyLeads();
-        listeners.tell(LogListener::leaderStopped);
+        listeners.notifyListeners(LogListener::leaderStopped);
         LOG.debug("This node stepped down: {}", status.getErrorMsg());
     }
 
@@ -175,7 +177,7 @@ final class ApplyAdapter extends StateMachineAdapter {
         metrics.leaderKnown(context.getTerm());
         String leader = leaderHint.now().leaderId();
         if (!leader.isEmpty()) {
-            listeners.tell(listener -> listener.leaderHeard(leader));
+            listeners.notifyListeners(listener -> listener.leaderHeard(leader));
         }
     }
 

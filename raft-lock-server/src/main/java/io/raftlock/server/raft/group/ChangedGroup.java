@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What changes of the membership need of the group. For use by any thread. */
+/** Adapts the Raft group for the {@link MembershipChanger}. Thread-safe. */
 record ChangedGroup(
         Proposer proposer,
         ReplicatedState state,

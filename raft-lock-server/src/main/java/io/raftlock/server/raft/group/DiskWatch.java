@@ -15,13 +15,12 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Watches the disk that holds the log, and transfers leadership while the disk is nearly full. It
- * has a thread of its own, since checks and transfers can block.
+ * has a dedicated thread, since checks and transfers can block.
  *
- * <p>A node that cannot write its log stops. So it gives up leadership in good time, while there is
- * still some space.
+ * <p>A node that cannot write its log stops, so it gives up leadership while some space remains.
  *
- * <p>The node does not know whether the others have better disks. So it transfers leadership at
- * growing intervals: if none has, leadership must not go round in circles.
+ * <p>The other nodes' disks may be just as full. Transfers therefore back off, so that leadership
+ * does not keep circulating.
  */
 final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -30,7 +29,7 @@ final class DiskWatch implements AutoCloseable {
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     /** The free space of a disk. */
     interface FreeSpace {
@@ -57,11 +56,15 @@ final class DiskWatch implements AutoCloseable {
 
     private long transferredNanos;
 
-    /** Pause after the last transfer; zero if there was none since the disk was healthy. */
+    /**
+     * The backoff after the last transfer, or zero if none was attempted since space became low.
+     */
     private Duration pause = Duration.ZERO;
 
     /**
-     * @param lowBytes free space below which it is low; 0 for never
+     * Creates a watch that is not yet started.
+     *
+     * @param lowBytes the threshold for low disk space, or 0 for none
      * @param transferLeadership returns whether another member took leadership; takes a few seconds
      *     at most
      */
@@ -84,7 +87,7 @@ final class DiskWatch implements AutoCloseable {
         thread.start();
     }
 
-    /** Returns the result of the last check. For any thread. */
+    /** Returns the result of the last check. May be called from any thread. */
     DiskSpace last() {
         return last;
     }
@@ -95,7 +98,7 @@ final class DiskWatch implements AutoCloseable {
         closed.countDown();
         thread.interrupt();
         try {
-            thread.join(STOP_LIMIT.toMillis());
+            thread.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         }
@@ -107,7 +110,7 @@ final class DiskWatch implements AutoCloseable {
                 check(System.nanoTime());
             } while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException stop) {
-            LOG.debug("The disk watch ends");
+            LOG.debug("The disk watch has stopped");
         }
     }
 
@@ -133,12 +136,11 @@ final class DiskWatch implements AutoCloseable {
     }
 
     private void checkSpace(long free) {
-        boolean was = last.isLow();
-        // Space counts as low until a quarter more than the limit is free, so that it does not
-        // flap.
-        boolean low = free < (was ? lowBytes + lowBytes / 4 : lowBytes);
+        boolean wasLow = last.isLow();
+        // To avoid flapping, space stays low until it is 25% above the threshold.
+        boolean low = free < (wasLow ? lowBytes + lowBytes / 4 : lowBytes);
         last = new DiskSpace(free, low);
-        if (low && !was) {
+        if (low && !wasLow) {
             pause = Duration.ZERO;
             LOG.warn(
                     "disk space is low: {} free for {}, less than {}; this node transfers"
@@ -146,7 +148,7 @@ final class DiskWatch implements AutoCloseable {
                     last.free(),
                     directory,
                     DiskSpace.mib(lowBytes));
-        } else if (was && !low) {
+        } else if (wasLow && !low) {
             LOG.info("disk space is sufficient again: {} free for {}", last.free(), directory);
         }
     }
@@ -157,10 +159,10 @@ final class DiskWatch implements AutoCloseable {
 
     private void transferLeadership(long nowNanos) {
         transferredNanos = nowNanos;
-        pause = after(pause);
-        boolean isOver = transferLeadership.getAsBoolean();
+        pause = nextPause(pause);
+        boolean isTransferred = transferLeadership.getAsBoolean();
         String why = last.free() + " of disk space free";
-        if (isOver) {
+        if (isTransferred) {
             LOG.info("transferred leadership: {}", why);
         } else {
             LOG.warn(
@@ -171,7 +173,7 @@ final class DiskWatch implements AutoCloseable {
         }
     }
 
-    private static Duration after(Duration pause) {
+    private static Duration nextPause(Duration pause) {
         Duration twice = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
         return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
     }

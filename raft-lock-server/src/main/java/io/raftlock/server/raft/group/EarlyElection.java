@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
 
-    /** Between the first requests of two survivors: about as long as a pre-vote takes. */
+    /**
+     * The interval between the first requests of two survivors: about as long as a pre-vote takes.
+     */
     static final long STAGGER_MILLIS = 15;
 
     private static final long FIRST_RETRY_MILLIS = 20;
@@ -31,12 +33,13 @@ final class EarlyElection {
     static final long VOTE_MILLIS = 300;
 
     /**
-     * Alarms in one term after which the leader is taken to be alive behind a firewall. One is too
-     * few: a crashed leader's last request may be read after the alarm, and cancel it.
+     * The number of crash alarms in one term after which the leader is assumed to be alive behind a
+     * firewall. One is too few: a crashed leader's last request may be read after the alarm, and
+     * cancel it.
      */
     static final int MAX_ALARMS = 3;
 
-    /** For how long further alarms of that term are ignored. */
+    /** How long further alarms in the same term are ignored. */
     static final long HOLD_OFF_MILLIS = 10_000;
 
     private final PeerId self;
@@ -54,6 +57,8 @@ final class EarlyElection {
     }
 
     /**
+     * Creates the early election logic for a node.
+     *
      * @param timeoutMillis the election timeout
      */
     EarlyElection(PeerId self, ElectionControl engine, long timeoutMillis, Scheduler scheduler) {
@@ -63,7 +68,7 @@ final class EarlyElection {
         this.scheduler = scheduler;
     }
 
-    /** That node, which leads or once led, seems to have crashed. */
+    /** Called when a current or former leader appears to have crashed. */
     void crashed(PeerId node) {
         long term = engine.term();
         boolean isRepeated =
@@ -121,14 +126,15 @@ final class EarlyElection {
                 return;
             }
             if (!engine.hasLeader()) {
-                stand();
+                runForElection();
             }
-            // Also if there is a leader: a slow survivor may yet depose it without winning.
+            // Keep checking even if there is a leader: a slow survivor may still depose it without
+            // winning.
             scheduler.schedule(this, retryMillis);
             retryMillis += retryMillis / 2;
         }
 
-        private void stand() {
+        private void runForElection() {
             if (isVoting) {
                 isVoting = false;
                 engine.abandonVote();

@@ -6,87 +6,84 @@ import java.util.function.BooleanSupplier;
  * Decides when the waiting commands become an entry. Owned by the thread that appends; reads no
  * clock itself.
  *
- * <p>An entry costs the nodes far more than a command. Callers often send their next command as
- * soon as their entry is settled, so the pacing waits a moment for them, and their commands share
- * an entry again. That moment, the patience, is as long as the last entry was in flight, within
- * limits, and so adapts to the speed of the cluster. A few callers are not waited for, unless all
- * waiting commands would only join a queue: often the holder's release follows, and would have to
- * wait for their entry.
+ * <p>An entry costs far more than a command. Callers often send their next command as soon as their
+ * entry is settled, so the proposer lingers briefly to batch them together again. The linger time
+ * is the last entry's time in flight, within limits, and so adapts to the speed of the cluster.
+ * With only a few callers there is no lingering, unless all waiting commands would merely join a
+ * lock's queue: the holder's release often follows, and would have to wait behind their entry.
  */
 final class EntryPacing {
     /**
-     * This many commands are appended even while other entries are in flight, and no more are
-     * waited for. A lower number would split hundreds of callers over ever more entries.
+     * The batch size that is appended without lingering, even while other entries are in flight. A
+     * lower value would split hundreds of callers over ever more entries.
      */
     static final int FULL = 128;
 
     /**
-     * Fewer expected callers are not waited for: too many of the waits would be for callers that do
-     * not come back.
+     * The minimum number of expected callers worth lingering for. With fewer, the wait would too
+     * often be for callers that do not return.
      */
     static final int FEW = 8;
 
     /**
-     * Shortest patience, counted from when the callers' entry was settled. If it were longer, too
-     * many of the waits would be for callers that do not come back.
+     * The minimum linger time, measured from when the last entry was settled. A longer wait would
+     * too often be for callers that do not return.
      */
-    static final long MIN_PATIENCE_NANOS = 600_000;
+    static final long MIN_LINGER_NANOS = 600_000;
 
-    /** Longest patience: the longest delay of a command that comes alone. */
-    static final long MAX_PATIENCE_NANOS = 5_000_000;
+    /** The maximum linger time, which bounds the delay of a lone command. */
+    static final long MAX_LINGER_NANOS = 5_000_000;
 
     private final int maxInFlight;
-    private int expected;
+    private int expectedCommands;
     private long appendedNanos;
     private long settledNanos;
-    private long patienceNanos = MIN_PATIENCE_NANOS;
+    private long lingerNanos = MIN_LINGER_NANOS;
 
-    /**
-     * @param maxInFlight entries that may be in flight at a time
-     */
+    /** Creates a pacing that allows up to {@code maxInFlight} entries in flight. */
     EntryPacing(int maxInFlight) {
         this.maxInFlight = maxInFlight;
     }
 
-    /** An entry was appended. */
+    /** Records that an entry was appended. */
     void appended(long nowNanos) {
         appendedNanos = nowNanos;
     }
 
     /**
-     * Entries were settled.
+     * Records that entries were settled.
      *
      * @param commands number of commands in them
-     * @param waiting number of commands that wait already
+     * @param waiting number of commands already waiting
      */
     void settled(int commands, int waiting, long nowNanos) {
-        expected = Math.min(FULL, commands + waiting);
+        expectedCommands = Math.min(FULL, commands + waiting);
         settledNanos = nowNanos;
         long inFlightNanos = nowNanos - appendedNanos;
-        patienceNanos = Math.max(MIN_PATIENCE_NANOS, Math.min(MAX_PATIENCE_NANOS, inFlightNanos));
+        lingerNanos = Math.max(MIN_LINGER_NANOS, Math.min(MAX_LINGER_NANOS, inFlightNanos));
     }
 
     /**
-     * Returns whether the waiting commands, at least one, are due.
+     * Returns whether to append the waiting commands now. There must be at least one.
      *
-     * @param isUrgent returns whether one of them does more than join a queue; called only if that
-     *     decides
+     * @param isUrgent returns whether one of them does more than join a queue; called only if the
+     *     result depends on it
      */
     boolean isDue(int waiting, int inFlight, long nowNanos, BooleanSupplier isUrgent) {
         if (inFlight > 0) {
             return waiting >= FULL && inFlight < maxInFlight;
         }
-        if (nowNanos - settledNanos >= patienceNanos) {
+        if (nowNanos - settledNanos >= lingerNanos) {
             return true;
         }
         if (waiting >= FEW) {
-            return waiting >= expected;
+            return waiting >= expectedCommands;
         }
-        return expected < FEW && isUrgent.getAsBoolean();
+        return expectedCommands < FEW && isUrgent.getAsBoolean();
     }
 
-    /** Returns when the patience ends. */
-    long endOfPatienceNanos() {
-        return settledNanos + patienceNanos;
+    /** Returns when the linger time ends. */
+    long lingerDeadlineNanos() {
+        return settledNanos + lingerNanos;
     }
 }

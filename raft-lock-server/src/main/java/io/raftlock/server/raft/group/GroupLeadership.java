@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Which member leads the group, whether a majority agrees, and the transfer. For any thread. */
+/** Tracks, confirms and transfers the leadership of the group. Thread-safe. */
 final class GroupLeadership {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeadership.class);
 
@@ -49,8 +49,10 @@ final class GroupLeadership {
     private final AtomicBoolean isTransferRequested = new AtomicBoolean();
 
     /**
+     * Creates the leadership tracker for a node.
+     *
      * @param node returns this node's engine, or null before it starts
-     * @param memberAt returns the id of the member with that Raft address, or an empty text
+     * @param memberAt returns the id of the member with that Raft address, or an empty string
      * @param callbacks runs the callbacks of {@link #confirm}
      */
     GroupLeadership(
@@ -102,19 +104,25 @@ final class GroupLeadership {
         return hint;
     }
 
-    /** Asks the engine too, because an apply thread that is stuck never learns of a step-down. */
+    /**
+     * Whether this node leads. Checks the engine too, because an apply thread that is stuck never
+     * learns of a step-down.
+     */
     boolean isLeading() {
         return proposer.leaderTerm() != 0 && NodeInternals.leads(node.get());
     }
 
     Leadership now() {
-        // In this order: a node names itself as the leader before it takes proposals.
+        // Read in this order: a node publishes itself as the leader before it accepts proposals.
         boolean leading = isLeading();
         LeaderHint.Hint known = hint.now();
         return new Leadership(role(leading), known.term(), leading, known.leaderId());
     }
 
-    /** A leader counts as a candidate until it has committed an entry of its term. */
+    /**
+     * Returns this node's role. A leader counts as a candidate until it has committed an entry of
+     * its term.
+     */
     private String role(boolean leading) {
         Node running = node.get();
         if (running == null) {
@@ -137,15 +145,15 @@ final class GroupLeadership {
             callbacks.execute(() -> confirmed.accept(false));
             return;
         }
-        // If this node has lost leadership meanwhile, its engine forwards the question to the new
-        // leader, and that one confirms. By then this node has applied the first entry of the new
-        // term, so its own term has changed.
+        // If this node has lost leadership meanwhile, its engine forwards the read-index request to
+        // the new leader, which confirms it. By then this node has applied the first entry of the
+        // new term, so its own term has changed.
         ReadIndexClosure closure =
                 new ReadIndexClosure(CONFIRM_TIMEOUT_MILLIS) {
                     @Override
                     public void run(Status status, long index, byte[] context) {
-                        // Not on this thread, which reads a peer's heartbeats: the callback may
-                        // wait until an entry is applied.
+                        // Leave this thread, which reads a peer's heartbeat responses: the callback
+                        // may wait until an entry is applied.
                         callbacks.execute(
                                 () ->
                                         confirmed.accept(
@@ -218,10 +226,10 @@ final class GroupLeadership {
             return Optional.of(
                     memberId + " does not answer the leader: start it, or choose another member");
         }
-        boolean isTaken =
+        boolean isTransferred =
                 transfer.transferTo(
                         successor, running, Polling.deadlineIn(LeadershipTransfer.TIMEOUT));
-        return isTaken && hint.now().leaderId().equals(memberId)
+        return isTransferred && hint.now().leaderId().equals(memberId)
                 ? Optional.empty()
                 : Optional.of(
                         memberId + " did not take over in time: check its status, and try again");

@@ -28,8 +28,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The members of the group as this node knows them, and their changes. Before the start there are
- * none. For use by any thread.
+ * Tracks and changes the group's membership on this node. There are no members before startup.
+ * Thread-safe.
  */
 final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
@@ -39,12 +39,17 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable Joining joining;
     private volatile @Nullable MembershipChanger changer;
     private volatile @Nullable MemberViews views;
-    private volatile @Nullable GraceKeeper grace;
+    private volatile @Nullable GraceKeeper graceKeeper;
 
-    /** Until then, a node that meets a successor fails its start instead of ending. */
+    /**
+     * Until this is set, finding a successor cluster fails startup instead of calling the fatal
+     * handler.
+     */
     private volatile boolean hasJoined;
 
     /**
+     * Creates an instance with no members.
+     *
      * @param fatal called when this node was removed from its cluster, and while it waits for
      *     others
      */
@@ -53,7 +58,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
         this.fatal = fatal;
     }
 
-    /** Reads what the data directory says of them; writes nothing. */
+    /** Reads the membership from the data directory, without writing anything. */
     Joining open(MembershipChanger.Group group) throws NodeStartException {
         Joining opened = new Joining(settings, this::removed, fatal::waiting);
         joining = opened;
@@ -76,13 +81,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private void removed() {
         Joining opened = joining;
         if (opened == null || !opened.registry().isSuperseded()) {
-            end("node %s was removed from its cluster".formatted(settings.nodeId()));
+            stopNode("node %s was removed from its cluster".formatted(settings.nodeId()));
         } else if (hasJoined) {
-            end(StartErrors.superseded(settings));
+            stopNode(StartErrors.superseded(settings));
         }
     }
 
-    private void end(String what) {
+    private void stopNode(String what) {
         fatal.fatal(what, new NodeRemovedException(what));
     }
 
@@ -97,9 +102,9 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return directory;
     }
 
-    /** Keeps a restored cluster from serving beside the one that it replaces. */
-    void keepGrace(GraceKeeper keeper) {
-        grace = keeper;
+    /** Sets the keeper that prevents a restored cluster from serving alongside its predecessor. */
+    void setGraceKeeper(GraceKeeper keeper) {
+        graceKeeper = keeper;
     }
 
     /** Returns the addresses of all members but this node. */
@@ -108,13 +113,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return opened == null ? List.of() : opened.registry().others();
     }
 
-    /** Returns the id of the member at that address, or an empty text. */
+    /** Returns the id of the member at that address, or an empty string. */
     String idAt(Endpoint address) {
         Joining opened = joining;
         return opened == null ? "" : opened.registry().idAt(address);
     }
 
-    /** The replicated state has another membership. */
+    /** Called when the replicated membership changes. */
     void changed(Membership membership) {
         MembershipChanger running = changer;
         if (running != null) {
@@ -122,10 +127,10 @@ final class GroupMembers implements LogListener, AutoCloseable {
         }
     }
 
-    /** Goes on with a change that another leader has begun. */
+    /** Notifies the {@link GraceKeeper}, and resumes any change begun by an earlier leader. */
     @Override
     public void leaderReady() {
-        GraceKeeper keeper = grace;
+        GraceKeeper keeper = graceKeeper;
         if (keeper != null) {
             keeper.leaderReady();
         }
@@ -137,7 +142,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
 
     @Override
     public void leaderHeard(String memberId) {
-        GraceKeeper keeper = grace;
+        GraceKeeper keeper = graceKeeper;
         if (keeper != null) {
             keeper.leaderHeard();
         }
@@ -161,8 +166,8 @@ final class GroupMembers implements LogListener, AutoCloseable {
         return applied.isKnown() || opened == null ? applied : opened.registry().saved();
     }
 
-    /** Carries out no more changes. */
-    void endChanges() {
+    /** Stops performing membership changes. */
+    void stopChanges() {
         MembershipChanger running = changer;
         if (running != null) {
             running.close();

@@ -33,8 +33,7 @@ import java.util.function.Supplier;
 
 /**
  * Connects a {@link ProgressWatch} and a {@link SnapshotHold} to the group, and runs them on a
- * thread of their own. Any thread may read the results, and never waits for the engine or the
- * state.
+ * dedicated thread. Any thread may read the results, and never waits for the engine or the state.
  */
 final class GroupProgress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgress.class);
@@ -75,7 +74,7 @@ final class GroupProgress implements AutoCloseable {
     }
 
     void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
-        Running running = new Running(node, log, transport.replication());
+        RunningNode running = new RunningNode(node, log, transport.replication());
         ProgressWatch started =
                 new ProgressWatch(settings.nodeId(), running, transport.pings(), System.nanoTime());
         watch = started;
@@ -86,7 +85,7 @@ final class GroupProgress implements AutoCloseable {
                         started.check(System.nanoTime());
                         running.holdSnapshots();
                     } catch (RuntimeException | Error failure) {
-                        // The node would otherwise report its last health for ever.
+                        // The node would otherwise report its last health forever.
                         failures.report("the progress watch failed", failure);
                     }
                 };
@@ -99,7 +98,10 @@ final class GroupProgress implements AutoCloseable {
         return term.getAsLong();
     }
 
-    /** Returns who leads. A blocked engine cannot tell, but its node can still pass clients on. */
+    /**
+     * Returns who leads. Falls back on peers' reports if the engine is blocked, so that this node
+     * can still direct clients to the leader.
+     */
     Leadership leadership() {
         Leadership own = leadership.now();
         ProgressWatch started = watch;
@@ -125,19 +127,22 @@ final class GroupProgress implements AutoCloseable {
         thread.shutdown();
     }
 
-    private final class Running implements WatchedNode {
+    private final class RunningNode implements WatchedNode {
         private final Node node;
         private final EnginePositions log;
         private final Replication replication;
         private final SnapshotHold hold = new SnapshotHold();
 
-        Running(Node node, EnginePositions log, Replication replication) {
+        RunningNode(Node node, EnginePositions log, Replication replication) {
             this.node = node;
             this.log = log;
             this.replication = replication;
         }
 
-        /** The engine skips every snapshot, timed or requested, that is within its margin. */
+        /**
+         * Postpones snapshots while a follower catches up, by raising the margin within which the
+         * engine skips both periodic and requested ones.
+         */
         void holdSnapshots() {
             long snapshot = log.snapshot();
             replication.setSnapshot(snapshot);

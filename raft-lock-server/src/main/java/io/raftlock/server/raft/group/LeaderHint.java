@@ -22,8 +22,11 @@ final class LeaderHint {
     private volatile Report report = new Report(null, false, 0);
 
     /**
-     * @param memberAt returns the id of the member with that Raft address, or an empty text: a node
-     *     that lags behind may learn of a new member after it has begun to follow it
+     * Creates a hint with no known leader.
+     *
+     * @param memberAt returns the id of the member with that Raft address, or an empty string.
+     *     Called on each read, because a lagging node may learn of a new member after it has begun
+     *     to follow it
      */
     LeaderHint(String self, Function<Endpoint, String> memberAt) {
         this.self = self;

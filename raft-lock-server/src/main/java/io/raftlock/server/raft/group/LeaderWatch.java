@@ -38,11 +38,11 @@ final class LeaderWatch implements EarlyElection.Scheduler, AutoCloseable {
                         this);
         detector = new CrashDetector(transport, peer -> schedule(() -> election.crashed(peer), 0));
         server.reportLeadersTo(detector, () -> schedule(handover::followed, 0));
-        node.addReplicatorStateListener(new Elected(() -> schedule(handover::elected, 0)));
+        node.addReplicatorStateListener(new ElectionListener(() -> schedule(handover::elected, 0)));
     }
 
-    /** Tells of a won election without the state machine's thread, which may be far behind. */
-    private record Elected(Runnable action) implements Replicator.ReplicatorStateListener {
+    /** Reports an election win without involving the apply thread, which may be far behind. */
+    private record ElectionListener(Runnable action) implements Replicator.ReplicatorStateListener {
         @Override
         public void onCreated(PeerId follower) {
             action.run();

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Transfers leadership to another member, and waits until that one leads. */
+/** Transfers leadership to another member, and waits until it has taken over. */
 final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-    /** For the transfers of a node that goes on running. */
+    /** The transfer timeout for a node that is not shutting down. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(1);
@@ -33,6 +33,8 @@ final class LeadershipTransfer {
     private final BooleanSupplier isLedByAnother;
 
     /**
+     * Creates the transfer logic for a node.
+     *
      * @param isLedByAnother returns whether this node knows another member as the leader
      */
     LeadershipTransfer(BooleanSupplier isLedByAnother) {
@@ -53,9 +55,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Returns the members to ask, the best first: a process that was added lately is still warming
-     * up. Of members that are equally old, the engine chooses the one with the longest log, which
-     * may be down; so the others come after it.
+     * Returns the transfer targets, oldest member first, since a recently added one is still
+     * warming up. If all are equally old, the engine first picks the one with the longest log; that
+     * one may be down, so the live members follow as fallbacks.
      */
     private static List<PeerId> candidates(Node node) {
         PeerId self = node.getNodeId().getPeerId();
@@ -79,15 +81,15 @@ final class LeadershipTransfer {
         if (!node.isLeader()) {
             return true;
         }
-        long own = node.getLastLogIndex();
-        boolean isTaken = transfer(node, deadlinePassed);
-        if (isTaken) {
+        long lastIndex = node.getLastLogIndex();
+        boolean isTransferred = transfer(node, deadlinePassed);
+        if (isTransferred) {
             Polling.until(
-                    () -> node.getLastCommittedIndex() > own,
+                    () -> node.getLastCommittedIndex() > lastIndex,
                     within(COMMIT_TIMEOUT, deadlinePassed));
             Polling.until(() -> false, within(WARM_UP_TIME, deadlinePassed));
         }
-        return isTaken;
+        return isTransferred;
     }
 
     private static BooleanSupplier within(Duration time, BooleanSupplier deadlinePassed) {
@@ -104,28 +106,28 @@ final class LeadershipTransfer {
         return candidate.equals(PeerId.ANY_PEER) ? alive.size() > 1 : alive.contains(candidate);
     }
 
-    /** Returns the voters that have answered lately, this node included. */
+    /** Returns the voters that have responded recently, this node included. */
     static List<PeerId> alive(Node node) {
         try {
             return node.listAlivePeers();
-        } catch (IllegalStateException leadsNoMore) {
+        } catch (IllegalStateException notLeader) {
             return List.of();
         }
     }
 
     /** Returns true once another member leads, which need not be the candidate. */
     boolean transferTo(PeerId candidate, Node node, BooleanSupplier deadlinePassed) {
-        Status asked = node.transferLeadershipTo(candidate);
-        if (!asked.isOk()) {
-            LOG.warn("Leadership cannot be transferred: {}", asked.getErrorMsg());
+        Status status = node.transferLeadershipTo(candidate);
+        if (!status.isOk()) {
+            LOG.warn("Leadership cannot be transferred: {}", status.getErrorMsg());
             return isLedByAnother.getAsBoolean();
         }
-        boolean isOver =
+        boolean hasFinished =
                 Polling.until(
                         () -> node.getNodeState() != State.STATE_TRANSFERRING, deadlinePassed);
         // If the candidate does not answer, the engine makes this node lead again, or a follower
         // without a leader if no other member answers either.
-        return isOver
+        return hasFinished
                 && !node.isLeader(false)
                 && Polling.until(isLedByAnother, Polling.deadlineIn(SUCCESSOR_TIMEOUT));
     }

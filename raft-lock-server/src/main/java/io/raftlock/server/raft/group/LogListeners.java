@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The listeners and the observers of the log. If one of them fails, the node stops: clients or
- * timers could wait for ever for an event that it missed, and an audit would have a gap. Used by
- * the apply thread.
+ * timers could wait forever for an event that it missed, and an audit would have a gap. Used by the
+ * apply thread.
  */
 final class LogListeners {
     private final List<LogListener> listeners;
@@ -25,7 +25,7 @@ final class LogListeners {
         this.failures = failures;
     }
 
-    void tell(Consumer<LogListener> event) {
+    void notifyListeners(Consumer<LogListener> event) {
         try {
             listeners.forEach(event);
         } catch (RuntimeException broken) {
@@ -46,8 +46,10 @@ final class LogListeners {
         }
     }
 
-    /** Shows the current entry to the observers. Each gets a view of its own of the bytes. */
-    void show(Iterator entries) {
+    /**
+     * Passes the current entry to the observers, giving each its own read-only view of the bytes.
+     */
+    void notifyObservers(Iterator entries) {
         try {
             for (EntryObserver observer : observers) {
                 observer.applied(

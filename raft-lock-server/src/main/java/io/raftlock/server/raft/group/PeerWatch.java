@@ -9,17 +9,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks the engine which peers answer. The engine may block for as long as a disk stalls, which is
- * when metrics are needed most: so another thread asks, and callers get the last answer if it takes
- * long. For use by any thread; one question is under way at a time.
+ * Queries the engine for reachable peers. The engine may block during a disk stall, just when
+ * metrics are needed most, so the query runs on another thread and callers get the previous result
+ * if it is slow. Thread-safe; at most one query runs at a time.
  */
 final class PeerWatch {
-    private static final long PATIENCE_MILLIS = 50;
+    private static final long MAX_WAIT_MILLIS = 50;
 
     private final Supplier<SortedMap<String, Boolean>> engine;
     private final Executor thread;
     private volatile SortedMap<String, Boolean> last = Collections.emptySortedMap();
-    private CompletableFuture<Void> question = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> query = CompletableFuture.completedFuture(null);
 
     PeerWatch(Supplier<SortedMap<String, Boolean>> engine, Executor thread) {
         this.engine = engine;
@@ -27,13 +27,13 @@ final class PeerWatch {
     }
 
     synchronized SortedMap<String, Boolean> peers() {
-        if (question.isDone()) {
+        if (query.isDone()) {
             try {
-                question = CompletableFuture.runAsync(() -> last = engine.get(), thread);
+                query = CompletableFuture.runAsync(() -> last = engine.get(), thread);
             } catch (RejectedExecutionException stopped) {
                 return last;
             }
-            question.copy().completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS).join();
+            query.copy().completeOnTimeout(null, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
         }
         return last;
     }

@@ -29,6 +29,8 @@ final class PendingEntry implements Closure {
     private final AtomicBoolean isSettled = new AtomicBoolean();
 
     /**
+     * Creates an unsettled entry.
+     *
      * @param refusals runs this closure if the engine refuses the entry
      * @param settled called once, after the verdicts
      */
@@ -61,7 +63,7 @@ final class PendingEntry implements Closure {
         return proposals.size();
     }
 
-    /** The entry took effect. On the apply thread. */
+    /** Settles each command with its outcome. Called on the apply thread. */
     void applied(List<Outcome> outcomes) {
         if (isSettled.compareAndSet(false, true)) {
             for (int slot = 0; slot < proposals.size(); slot++) {

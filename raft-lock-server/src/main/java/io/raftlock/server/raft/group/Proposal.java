@@ -21,7 +21,7 @@ final class Proposal {
     /**
      * Encodes the command, on the thread that proposes it.
      *
-     * @param term in which it may be appended
+     * @param term the only term in which the command may be appended
      */
     Proposal(long term, Command command, Consumer<Verdict> verdict) {
         this.term = term;
@@ -51,8 +51,8 @@ final class Proposal {
     }
 
     /**
-     * Delivers the verdict. If the receiver throws, the other commands of the entry must not
-     * notice.
+     * Delivers the verdict. An exception from the callback is only logged, so that it cannot affect
+     * the entry's other commands.
      */
     static void settle(Consumer<Verdict> verdict, Verdict given) {
         try {

@@ -29,11 +29,11 @@ import java.util.function.Predicate;
 /**
  * Batches the commands that any thread proposes into entries, and appends them.
  *
- * <p>There is no thread for that: waking one would delay every answer. A thread that proposes a
- * command, or learns that an entry is settled, appends what is due by the {@link EntryPacing}. Only
- * one thread appends at a time; the others leave their commands to it and do not wait. The number
- * of entries in flight is limited, so commands gather while the log is busy, and go alone while it
- * is not.
+ * <p>There is no dedicated appender thread, because waking it would delay every response. A thread
+ * that proposes a command, or learns that an entry is settled, appends what is due according to the
+ * {@link EntryPacing}. Only one thread appends at a time; the others leave their commands to it and
+ * do not wait. The number of entries in flight is limited, so commands accumulate while the log is
+ * busy, and are appended singly while it is idle.
  *
  * <p>The number of outstanding commands is limited here, below the limits of the engine, which
  * spends a thread on each refusal.
@@ -42,9 +42,9 @@ final class Proposer {
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
     /**
-     * How far commands of the leader itself may exceed the limit: if clients crowded them out,
-     * nothing would expire. The leader has at most 512 commands of each of four kinds in flight,
-     * and a few others.
+     * How far the leader's own commands may exceed the limit: if clients crowded them out, nothing
+     * would expire. The leader has at most 512 commands of each of four kinds in flight, and a few
+     * others.
      */
     static final int RESERVED_FOR_LEADER = 2_560;
 
@@ -54,7 +54,7 @@ final class Proposer {
     private final Predicate<Command> onlyQueues;
     private final ExecutorService refusals;
 
-    /** Limit of the commands without a verdict; a client's command beyond it is refused. */
+    /** The maximum number of commands awaiting a verdict; further client commands are refused. */
     private final int maxOutstanding;
 
     private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
@@ -84,18 +84,19 @@ final class Proposer {
     private volatile boolean ended;
 
     /**
-     * Woken for each entry that waits: a thread that polled every 2 ms would delay entries by as
-     * much.
+     * Set for each batch that lingers. Polling every 2 ms instead would delay entries by as much.
      */
     private final Alarm alarm = new Alarm(this::appendOffered, "raft-proposer");
 
-    // Of the thread that appends.
+    // Owned by whichever thread is appending.
     private final EntryPacing pacing;
     private @Nullable Proposal heldBack;
     private long stampTerm;
     private long lastStampMillis;
 
     /**
+     * Creates a proposer that is not yet started.
+     *
      * @param onlyQueues returns whether a command would only join a queue if it were applied now
      * @param refusals delivers the verdicts of commands that were not appended
      */
@@ -157,7 +158,7 @@ final class Proposer {
             refuse(verdict, new Verdict.Busy());
             return;
         }
-        // Counted first: the count is never lower than the number that waits, so no command is
+        // Increment first, so that the count is never below the queue's length and no command is
         // overlooked.
         waitingCount.incrementAndGet();
         waiting.add(proposal);
@@ -176,7 +177,7 @@ final class Proposer {
     void leaderStarted(long term) {
         leaderTerm = term;
         // The engine reports every entry that it loses. If it ever missed one, that entry would
-        // stay in flight for ever. But no entry of an earlier term can be applied from now on.
+        // stay in flight forever. But no entry of an earlier term can be applied from now on.
         settleAll(term, "a later term has begun");
     }
 
@@ -223,7 +224,8 @@ final class Proposer {
     // -- the thread that appends
 
     /**
-     * Appends what is due, or leaves that to the thread that is appending already. For any thread.
+     * Appends what is due, or leaves that to the thread that is appending already. May be called
+     * from any thread.
      */
     void appendOffered() {
         if (unservedCalls.getAndIncrement() > 0) {
@@ -274,7 +276,7 @@ final class Proposer {
             return true;
         }
         if (inFlight == 0) {
-            alarm.set(pacing.endOfPatienceNanos());
+            alarm.set(pacing.lingerDeadlineNanos());
         }
         return false;
     }
@@ -345,7 +347,8 @@ final class Proposer {
         try {
             lastStampMillis = Math.max(lastStampMillis, stampMillis.getAsLong());
         } catch (RuntimeException failure) {
-            // If the clock stops, leases end late; if the proposer fails, the service ends.
+            // A stopped clock only delays expiries, whereas a failed proposer would stop the
+            // service.
             LOG.error("The cluster clock cannot be read", failure);
         }
         return lastStampMillis;

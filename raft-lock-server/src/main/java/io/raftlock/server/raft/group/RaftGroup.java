@@ -59,7 +59,7 @@ import java.util.stream.Collectors;
 
 /**
  * This node's membership in the Raft group. It is started once and stopped once; before and after,
- * it answers like a node that does not lead. For use by any thread.
+ * it behaves like a node that does not lead. Thread-safe.
  */
 public final class RaftGroup implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
@@ -83,7 +83,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final GroupLeadership leadership;
     private final GroupProgress progress;
 
-    // Set by start, each before anything can use it.
+    // Set by start, each before its first use.
     private volatile @Nullable Node node;
     private volatile @Nullable NettyRpcServer server;
     private volatile @Nullable DiskWatch diskWatch;
@@ -93,7 +93,9 @@ public final class RaftGroup implements ReplicatedLog {
     private volatile LongSupplier tokenFloor = () -> 0;
 
     /**
-     * @param fatal called if the node has started and then cannot go on
+     * Creates a group that is not yet started.
+     *
+     * @param fatal called on a fatal failure after startup
      */
     public RaftGroup(GroupSettings settings, FatalHandler fatal) {
         this(
@@ -105,7 +107,7 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * For tests.
+     * Creates a group with injected dependencies, for tests.
      *
      * @param snapshotWriter writes the snapshots
      * @param space returns the free space of the node's disk
@@ -136,23 +138,24 @@ public final class RaftGroup implements ReplicatedLog {
     // -- start
 
     /**
-     * Sets what the tokens of a restored cluster are lifted above during its grace period. To be
-     * called before the start.
+     * Sets the floor above which tokens are raised during the restore grace period. Must be called
+     * before {@link #start}.
      */
     public void liftTokensAbove(LongSupplier floor) {
         tokenFloor = floor;
     }
 
-    /** Sets who is told what becomes of holds. To be called before the start. */
+    /** Sets the observer of hold events. Must be called before {@link #start}. */
     public void observeHolds(HoldObserver observer) {
         state.observeHolds(observer);
     }
 
     /**
-     * Sets what else a leader needs in order to grant locks. To be called before the start.
+     * Registers the resources outside the engine that a leader needs to grant locks. Must be called
+     * before {@link #start}.
      *
-     * @param threads must keep running their tasks
-     * @param stateLimitBytes the size of the state at which it refuses new locks
+     * @param threads the serving threads to watch for stalls
+     * @param stateLimitBytes the state size at which the leader refuses new locks
      */
     public void watchService(List<Executor> threads, long stateLimitBytes) {
         progress.watchService(threads, stateLimitBytes);
@@ -170,7 +173,7 @@ public final class RaftGroup implements ReplicatedLog {
             throws NodeStartException {
         try {
             Engine.prepareStorage(settings.storage().directory());
-            Joining member =
+            Joining joining =
                     members.open(
                             new ChangedGroup(
                                     proposer, state, leadership, this::running, this::view));
@@ -179,20 +182,21 @@ public final class RaftGroup implements ReplicatedLog {
                             settings.self().peer().getEndpoint(),
                             members::others,
                             formats,
-                            member.registry(),
+                            joining.registry(),
                             settings.network().security(),
                             settings.network().faults());
-            members.watch(member.registry(), transport.pings());
-            members.keepGrace(new GraceKeeper(member.registry(), this, tokenFloor, callbacks));
-            member.lookForSuccessor();
-            // The port first: if it is in use, nothing has been written yet.
+            members.watch(joining.registry(), transport.pings());
+            members.setGraceKeeper(
+                    new GraceKeeper(joining.registry(), this, tokenFloor, callbacks));
+            joining.lookForSuccessor();
+            // Bind the port first: if it is in use, nothing has been written yet.
             NettyRpcServer listening = RaftListener.open(settings, transport, rpc);
             server = listening;
-            DataDirectory directory = members.join(member, listening, () -> isStopped);
+            DataDirectory directory = members.join(joining, listening, () -> isStopped);
             RollbackMark mark = new RollbackMark(directory, settings.nodeId());
             mark.requireAbsent();
             proposer.start(stampMillis);
-            Node started = NodeInternals.create(settings.cluster(), member.self());
+            Node started = NodeInternals.create(settings.cluster(), joining.self());
             node = started;
             CheckedStorage storage =
                     new CheckedStorage(started, directory, failures, metrics().syncs());
@@ -201,7 +205,7 @@ public final class RaftGroup implements ReplicatedLog {
                     EngineOptions.set(
                             new TransportNodeOptions(transport),
                             settings.tuning(),
-                            member.firstMembers(),
+                            joining.firstMembers(),
                             directory,
                             stateMachine(listening, listener, observers),
                             storage));
@@ -209,12 +213,12 @@ public final class RaftGroup implements ReplicatedLog {
                     NodeInternals.voters(started).stream()
                             .map(PeerId::toString)
                             .collect(Collectors.toSet());
-            member.checkMembers(voters);
-            listening.acceptOnly(() -> member.registry().knowsCluster() ? Set.of() : voters);
+            joining.checkMembers(voters);
+            listening.acceptOnly(() -> joining.registry().knowsCluster() ? Set.of() : voters);
             leaderWatch = new LeaderWatch(started, listening, transport);
             EnginePositions log = new EnginePositions(started, storage);
             listening.checkLogWith(
-                    new RollbackGuard(member.self(), log, mark, failures)::isLogIntact);
+                    new RollbackGuard(joining.self(), log, mark, failures)::isLogIntact);
             progress.start(started, log, transport, failures);
             listening.init(null);
             watchDisk();
@@ -308,7 +312,7 @@ public final class RaftGroup implements ReplicatedLog {
         isStopped = true;
         closeDiskWatch();
         progress.close();
-        members.endChanges();
+        members.stopChanges();
         proposer.end();
         LeaderWatch watch = leaderWatch;
         if (watch != null) {
@@ -407,10 +411,9 @@ public final class RaftGroup implements ReplicatedLog {
     /**
      * Starts to transfer leadership, and returns at once.
      *
-     * @param memberId the voter that is to lead, which may be this node; empty for the best other
-     *     one
-     * @param done called once, by any thread: with nothing when that member leads, else with a
-     *     sentence that says why it does not
+     * @param memberId the target voter, which may be this node, or empty to pick the best other
+     *     voter
+     * @param done called once, on any thread, with the reason for a failure, or empty on success
      */
     public void transferLeadership(String memberId, Consumer<Optional<String>> done) {
         leadership.requestTransfer(memberId, done);
@@ -418,7 +421,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     // -- members
 
-    /** Starts a change of the membership, if this node leads and the change is possible. */
+    /** Starts a membership change, if this node leads and the change is possible. */
     public void changeMembership(MembershipChange change, Consumer<Response> answer) {
         members.request(change, answer);
     }
@@ -428,9 +431,7 @@ public final class RaftGroup implements ReplicatedLog {
         return members.newest(state.membership());
     }
 
-    /**
-     * Returns the id of the cluster and which members this node reaches. Never waits for a peer.
-     */
+    /** Returns the cluster id and which members this node reaches. Never waits for a peer. */
     public Response.ClusterView view() {
         return members.view(state.membership());
     }
@@ -447,7 +448,10 @@ public final class RaftGroup implements ReplicatedLog {
         return formats.unheldOfAll(members.others());
     }
 
-    /** Keeps all leaders from raising the format above this one by themselves. Before the start. */
+    /**
+     * Prevents any leader from automatically raising the log format above {@code limit}. Must be
+     * called before {@link #start}.
+     */
     public void holdFormat(int limit) {
         formats.hold(limit);
     }
@@ -490,7 +494,7 @@ public final class RaftGroup implements ReplicatedLog {
 
     /**
      * Takes a snapshot now, unless the engine has applied nothing since the last one; it does not
-     * count the batch that is being applied. The callback runs on a thread of the engine.
+     * count the batch that is being applied. The callback runs on an engine thread.
      */
     void takeSnapshot(Consumer<Boolean> taken) {
         Node running = node;
@@ -501,7 +505,10 @@ public final class RaftGroup implements ReplicatedLog {
         }
     }
 
-    /** Not on the apply thread, which calls this: the engine creates a directory first. */
+    /**
+     * Requests a snapshot on another thread, because the engine first creates a directory, which
+     * must not block the apply thread.
+     */
     private void requestSnapshot() {
         callbacks.execute(() -> takeSnapshot(ok -> LOG.debug("A snapshot was due: {}", ok)));
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 final class RaftListener {
     private RaftListener() {}
 
-    /** Binds the port; the server answers nothing yet. */
+    /** Binds the port; the server does not serve requests yet. */
     static NettyRpcServer open(GroupSettings settings, TransportSettings transport, Executor rpc)
             throws NodeStartException {
         Member self = settings.self();

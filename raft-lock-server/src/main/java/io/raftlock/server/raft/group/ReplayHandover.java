@@ -6,23 +6,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up an election that this node has won while it is far behind in applying its log, as after
- * a restart. It could serve only after the replay, which may outlast the clients' sessions. Owned
- * by the thread of its scheduler.
+ * Hands over leadership if this node wins an election while far behind in applying its log, as
+ * after a restart. It could serve only after the replay, which may outlast the clients' sessions.
+ * Owned by the thread of its scheduler.
  *
- * <p>Staying out of the election would not do: the node may have the longest log, and so be the
+ * <p>Staying out of the election would not work: the node may have the longest log, and so be the
  * only one that can win. It leads until a majority has that log.
  */
 final class ReplayHandover {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayHandover.class);
 
-    /** Fewer entries are applied in about the time that another election takes. */
+    /** A backlog of this size takes about as long to apply as another election would take. */
     static final long MAX_BACKLOG = 500;
 
     private static final long CHECK_MILLIS = 100;
     private static final int MAX_CHECKS = 20;
 
-    /** If the others are behind too, leadership comes back and stays. */
+    /**
+     * The minimum interval between handovers. If the others are behind too, leadership returns to
+     * this node and stays.
+     */
     private static final long HOLD_OFF_MILLIS = 60_000;
 
     private final EngineElections engine;
@@ -37,12 +40,15 @@ final class ReplayHandover {
         holdOffUntilMillis = scheduler.nowMillis();
     }
 
-    /** Another node leads. Until one has, all may have started together, and none is ahead. */
+    /**
+     * Called when this node follows a leader. Until then, all nodes may have started together, with
+     * none ahead.
+     */
     void followed() {
         hasFollowed = true;
     }
 
-    /** This node has won an election. May be called more than once for it. */
+    /** Called when this node wins an election, possibly more than once per term. */
     void elected() {
         long term = engine.term();
         if (hasFollowed && term != checkedTerm && scheduler.nowMillis() >= holdOffUntilMillis) {
@@ -51,7 +57,7 @@ final class ReplayHandover {
         }
     }
 
-    private void check(long term, int number) {
+    private void check(long term, int attempt) {
         long backlog = engine.unappliedEntries();
         if (backlog <= MAX_BACKLOG || engine.term() != term || engine.voters().size() == 1) {
             return;
@@ -60,8 +66,8 @@ final class ReplayHandover {
             holdOffUntilMillis = scheduler.nowMillis() + HOLD_OFF_MILLIS;
             LOG.info(
                     "This node hands leadership over, as it has {} entries left to apply", backlog);
-        } else if (number < MAX_CHECKS) {
-            scheduler.schedule(() -> check(term, number + 1), CHECK_MILLIS);
+        } else if (attempt < MAX_CHECKS) {
+            scheduler.schedule(() -> check(term, attempt + 1), CHECK_MILLIS);
         }
     }
 }

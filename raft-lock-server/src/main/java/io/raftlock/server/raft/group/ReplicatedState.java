@@ -32,13 +32,15 @@ final class ReplicatedState {
     private volatile long appliedIndex;
 
     /**
+     * Creates an empty state.
+     *
      * @param membershipChanged called on the apply thread with each new membership; must not block
      */
     ReplicatedState(Consumer<Membership> membershipChanged) {
         this.membershipChanged = membershipChanged;
     }
 
-    /** To be called before the apply thread starts. */
+    /** Must be called before the apply thread starts. */
     void observeHolds(HoldObserver next) {
         observer = next;
         machine.reports().sendTo(next);

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Stops this node if its log is shorter than what it has acknowledged to the leader. Its vote could
- * otherwise elect a leader that lacks committed entries. For use by any thread.
+ * otherwise elect a leader that lacks committed entries. Thread-safe.
  */
 final class RollbackGuard {
     private final String self;
@@ -30,7 +30,8 @@ final class RollbackGuard {
 
     boolean isLogIntact(AppendEntriesRequest request) {
         long acknowledged = Replication.acknowledgedIndex(request);
-        // Read before the term: a newer leader raises that first, and may then truncate the log.
+        // Read the index before the term: a newer leader raises the term first, and may then
+        // truncate the log.
         long last = log.appended();
         if (last < acknowledged
                 && request.getTerm() >= log.term()

@@ -21,7 +21,7 @@ final class SnapshotHold {
     /**
      * Returns whether the next snapshot has to wait.
      *
-     * @param snapshot the last index of the current one
+     * @param snapshot the last index of the current snapshot
      */
     boolean holds(boolean isCatchingUp, long snapshot, long nowNanos) {
         if (!isNeeded || snapshot != heldSnapshot) {

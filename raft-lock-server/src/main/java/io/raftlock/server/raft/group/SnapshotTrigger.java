@@ -1,12 +1,12 @@
 package io.raftlock.server.raft.group;
 
 /**
- * Decides when a snapshot is due by the work done since the last one. A node that starts replays
- * that work before it can lead, so it is limited, and not only the time between snapshots. Owned by
- * the apply thread.
+ * Decides when a snapshot is due, based on the work done since the last one. A restarted node must
+ * replay that work before it can lead, so bounding only the time between snapshots is not enough.
+ * Owned by the apply thread.
  */
 final class SnapshotTrigger {
-    /** Replaying them takes two or three seconds. */
+    /** Replaying this many commands takes two or three seconds. */
     static final long MIN_COMMANDS = 300_000;
 
     /** Makes the snapshots of a large state cost a fixed share of the replay that they save. */
@@ -17,19 +17,21 @@ final class SnapshotTrigger {
     private long entries;
 
     /**
+     * Creates a trigger.
+     *
      * @param minEntries number of entries below which the engine takes no snapshot
      */
     SnapshotTrigger(int minEntries) {
         this.minEntries = minEntries;
     }
 
-    void applied(int commandsOfEntry) {
-        commands += commandsOfEntry;
+    void applied(int commandCount) {
+        commands += commandCount;
         entries++;
     }
 
     /**
-     * Returns whether to take a snapshot now; if so, it starts to count again.
+     * Returns whether to take a snapshot now, and resets the counts if so.
      *
      * @param records number of sessions, holds and waiters in the state
      */
@@ -42,7 +44,7 @@ final class SnapshotTrigger {
         return true;
     }
 
-    /** A snapshot was taken or loaded. */
+    /** Resets the counts after a snapshot is taken or loaded. */
     void reset() {
         commands = 0;
         entries = 0;

@@ -2,8 +2,8 @@ package io.raftlock.server.raft.group;
 
 import static io.raftlock.server.raft.group.EntryPacing.FEW;
 import static io.raftlock.server.raft.group.EntryPacing.FULL;
-import static io.raftlock.server.raft.group.EntryPacing.MAX_PATIENCE_NANOS;
-import static io.raftlock.server.raft.group.EntryPacing.MIN_PATIENCE_NANOS;
+import static io.raftlock.server.raft.group.EntryPacing.MAX_LINGER_NANOS;
+import static io.raftlock.server.raft.group.EntryPacing.MIN_LINGER_NANOS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,26 +45,26 @@ class EntryPacingTest {
     @Test
     void callersThatComeBackShareAnEntry() {
         settledAfter(0, 10, 2);
-        assertThat(isDue(11, 0, NOW + MIN_PATIENCE_NANOS - 1)).isFalse();
+        assertThat(isDue(11, 0, NOW + MIN_LINGER_NANOS - 1)).isFalse();
         assertThat(isDue(12, 0, NOW)).isTrue();
     }
 
     @Test
     void patienceIsAsLongAsTheLastEntryWasInFlight() {
-        settledAfter(2 * MIN_PATIENCE_NANOS, FEW, 0);
-        assertPatience(2 * MIN_PATIENCE_NANOS);
+        settledAfter(2 * MIN_LINGER_NANOS, FEW, 0);
+        assertPatience(2 * MIN_LINGER_NANOS);
     }
 
     @Test
     void patienceHasLimits() {
-        settledAfter(MIN_PATIENCE_NANOS - 1, FEW, 0);
-        assertPatience(MIN_PATIENCE_NANOS);
-        settledAfter(MAX_PATIENCE_NANOS + 1, FEW, 0);
-        assertPatience(MAX_PATIENCE_NANOS);
+        settledAfter(MIN_LINGER_NANOS - 1, FEW, 0);
+        assertPatience(MIN_LINGER_NANOS);
+        settledAfter(MAX_LINGER_NANOS + 1, FEW, 0);
+        assertPatience(MAX_LINGER_NANOS);
     }
 
     private void assertPatience(long nanos) {
-        assertThat(pacing.endOfPatienceNanos()).isEqualTo(NOW + nanos);
+        assertThat(pacing.lingerDeadlineNanos()).isEqualTo(NOW + nanos);
         assertThat(isDue(1, 0, NOW + nanos - 1)).isFalse();
         assertThat(isDue(1, 0, NOW + nanos)).isTrue();
     }
@@ -85,8 +85,8 @@ class EntryPacingTest {
     void commandsThatOnlyQueueWaitForOneThatDoesMore() {
         settledAfter(0, 2, 0);
         assertThat(isDueIfAllQueue(1, 0, NOW)).isFalse();
-        assertThat(isDueIfAllQueue(FEW - 1, 0, NOW + MIN_PATIENCE_NANOS - 1)).isFalse();
-        assertThat(isDueIfAllQueue(1, 0, NOW + MIN_PATIENCE_NANOS)).isTrue();
+        assertThat(isDueIfAllQueue(FEW - 1, 0, NOW + MIN_LINGER_NANOS - 1)).isFalse();
+        assertThat(isDueIfAllQueue(1, 0, NOW + MIN_LINGER_NANOS)).isTrue();
         assertThat(isDue(1, 0, NOW)).isTrue();
     }
 
