@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 
 import io.raftlock.server.log.Verdict;
 
-/** What the engine's status says about an entry that it did not apply. */
+/** Interprets the engine's status for an entry that it did not apply. */
 public final class ApplyStatus {
     private static final String NOT_LEADER = "Is not leader";
     private static final String OTHER_TERM = "expected_term=";

@@ -35,8 +35,8 @@ import java.util.concurrent.TimeUnit;
  * has been verified: a damaged one would be the only one left.
  *
  * <p>A snapshot that cannot be written is no reason to stop, as the log continues. But the engine
- * stops the node on some errors of the disk, and ignores others. So this class reports none of them
- * to the engine, only that the snapshot failed.
+ * stops the node on some disk errors, and ignores others. So this class reports none of them to the
+ * engine, only that the snapshot failed.
  */
 class CheckedSnapshots extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedSnapshots.class);
@@ -68,7 +68,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     @Override
     public SnapshotWriter create() {
         clearDraft();
-        return new OwnWriter();
+        return new LocalWriter();
     }
 
     /** Returns a writer for a snapshot from the leader. */
@@ -78,7 +78,9 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         return new ReceivedWriter(receiving);
     }
 
-    /** If this fails, the writer fails as well and reports it. */
+    /**
+     * Deletes any incomplete snapshot. If that fails, the writer fails too and reports the error.
+     */
     private void clearDraft() {
         try {
             TemporaryFolder.delete(draft);
@@ -99,11 +101,11 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         return copier;
     }
 
-    private boolean isSound(Path received) {
+    private boolean isIntact(Path received) {
         try {
             SnapshotFile.check(received, Formats.NEWEST);
             return true;
-        } catch (FutureFormatException forNewerVersions) {
+        } catch (FutureFormatException newerFormat) {
             // Not damage: loading it reports which version to run.
             return true;
         } catch (IOException | DamagedSnapshotException damage) {
@@ -112,7 +114,10 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
     }
 
-    /** If the disk is full, the snapshot also looks damaged. */
+    /**
+     * Logs a failed transfer, with rate limiting. Checks the disk first, because a full disk also
+     * makes a snapshot look damaged.
+     */
     private void logFailure(Exception failure) {
         if (failure instanceof ClosedByInterruptException) {
             LOG.debug("The engine gave up a snapshot, as another member leads", failure);
@@ -168,7 +173,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
     }
 
-    private final class OwnWriter extends CheckedWriter {
+    private final class LocalWriter extends CheckedWriter {
         /**
          * Replaces the last snapshot at once, so that nothing is left that could fail when the
          * engine closes the writer.
@@ -207,7 +212,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
                 // The engine adds the part of the file that it has received.
                 return false;
             }
-            return isSound(received) || failed();
+            return isIntact(received) || failed();
         }
 
         @Override
@@ -221,8 +226,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * If the engine did not learn of a failure, it would load the previous snapshot in place of
-         * this one.
+         * Closes the writer and reports any failure to the copier. Otherwise the engine would load
+         * the previous snapshot instead of this one.
          */
         @Override
         public void close(boolean keepDataOnError) {
@@ -251,7 +256,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             return cancelled.getCount() == 0;
         }
 
-        /** What was received cannot be used and must be sent again. */
+        /** Marks the received snapshot as unusable, so that it is sent again. */
         void failed() {
             hasFailed = true;
             if (isOk()) {
@@ -260,8 +265,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * Replaces EIO, whether of this node's disk or of the leader's, since the engine would stop
-         * this node.
+         * Replaces EIO from either this node's disk or the leader's, since it would make the engine
+         * stop this node.
          */
         @Override
         public void setError(RaftError error, String format, Object... arguments) {
@@ -270,8 +275,8 @@ class CheckedSnapshots extends LocalSnapshotStorage {
         }
 
         /**
-         * The engine reports errors of the leader here, and that this node's disk has failed to
-         * store what was received. The latter has the name of the code as its text.
+         * Replaces EIO with EAGAIN. The engine calls this overload for the leader's errors and for
+         * local write failures; the latter have the code's name as their message.
          */
         @Override
         public void setError(int code, String format, Object... arguments) {

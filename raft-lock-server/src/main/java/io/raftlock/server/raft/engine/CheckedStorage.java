@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 
 /**
- * The engine's storage, which reports why it cannot be opened. The engine itself only reports that
- * it cannot.
+ * Creates the engine's storage components, which report why they fail to open. The engine itself
+ * gives no reason.
  */
 public final class CheckedStorage extends DefaultJRaftServiceFactory {
     private final Node node;
@@ -37,7 +37,10 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         this.failures = failures;
     }
 
-    /** Returns the last index that is on disk, in the log or in a snapshot. For any thread. */
+    /**
+     * Returns the last index that is on disk, in the log or in a snapshot. May be called from any
+     * thread.
+     */
     public long syncedIndex() {
         CheckedLog written = log;
         return written == null ? 0 : written.syncedIndex();
@@ -60,20 +63,20 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
         String uri = options.getSnapshotUri();
         return new CheckedSnapshots(uri, options.getRaftOptions()) {
             @Override
-            public boolean init(@Nullable Void nothing) {
+            public boolean init(@Nullable Void unused) {
                 return super.init(null)
-                        && (hasAllAfter(getLastSnapshotIndex()) || refuseSnapshot(uri));
+                        && (hasAllEntriesAfter(getLastSnapshotIndex()) || refuseSnapshot(uri));
             }
 
             /**
-             * Without a reader, the engine continues without a snapshot, which is right only if the
-             * log is complete.
+             * Opens the latest snapshot. If this returns null, the engine continues without one,
+             * which is correct only if the log is complete.
              */
             @Override
             public @Nullable SnapshotReader open() {
                 SnapshotReader reader = super.open();
-                if (reader == null && !hasAllAfter(0)) {
-                    note(
+                if (reader == null && !hasAllEntriesAfter(0)) {
+                    recordFailure(
                             "the snapshot %d in %s is damaged: %s"
                                     .formatted(getLastSnapshotIndex(), uri, DataDirectory.REBUILD));
                 }
@@ -83,20 +86,20 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
     }
 
     /** Whether the log has all entries after the snapshot. */
-    private boolean hasAllAfter(long snapshot) {
+    private boolean hasAllEntriesAfter(long snapshot) {
         CheckedLog opened = log;
         return opened == null || opened.getFirstLogIndex() <= snapshot + 1;
     }
 
     private boolean refuseSnapshot(String uri) {
-        note(
+        recordFailure(
                 "the snapshot before the log's first entry is missing in %s: %s"
                         .formatted(uri, DataDirectory.REBUILD));
         return false;
     }
 
-    /** The engine stops then, without giving the reason. */
-    private void note(String what) {
+    /** Records the reason, which the engine omits when it stops. */
+    private void recordFailure(String what) {
         failures.note(what, new IllegalStateException(what));
     }
 

@@ -7,18 +7,18 @@ import com.alipay.sofa.jraft.util.Utils;
 import io.raftlock.server.raft.storage.VoteStorage;
 
 /**
- * Gives an election the time that the disks need. The candidate saves its vote, and then each voter
- * saves the term and its vote, all against a timeout that the engine keeps fixed. Here a node's own
- * saves do not count, and the timeout doubles with each term that commits nothing. Guarded by the
- * engine's write lock.
+ * Extends election timeouts to allow for slow disks. The candidate saves its vote, and then each
+ * voter saves the term and its vote, all against a timeout that the engine keeps fixed. Here a
+ * node's own saves do not count, and the timeout doubles with each term that commits nothing.
+ * Guarded by the engine's write lock.
  */
 public final class ElectionBackoff implements VoteStorage.Listener {
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
 
     private static final int MAX_DOUBLINGS = 5;
 
-    /** A voter with the same disk needs two saves; the third is a margin. */
-    private static final int SAVES_OF_VOTER = 3;
+    /** A voter, assumed to have an equally fast disk, needs two saves; the third is a margin. */
+    private static final int SAVES_PER_VOTER = 3;
 
     /** Keeps a single stalled write from delaying the retry after a split vote for long. */
     private static final long MAX_ALLOWANCE_MILLIS = 5_000;
@@ -49,15 +49,15 @@ public final class ElectionBackoff implements VoteStorage.Listener {
     @Override
     public void saved() {
         long nowMillis = Utils.monotonicMs();
-        long usualMillis = node.getOptions().getElectionTimeoutMs();
-        long timeoutMillis = usualMillis << failedTerms;
+        long baseMillis = node.getOptions().getElectionTimeoutMs();
+        long timeoutMillis = baseMillis << failedTerms;
         long allowanceMillis =
-                Math.min(MAX_ALLOWANCE_MILLIS, SAVES_OF_VOTER * (nowMillis - saveBeganMillis));
+                Math.min(MAX_ALLOWANCE_MILLIS, SAVES_PER_VOTER * (nowMillis - saveBeganMillis));
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
-        // A voter waits as long before it runs itself. The winner's first heartbeat overwrites
-        // this.
+        // A voter waits equally long before starting its own election. The winner's first heartbeat
+        // overwrites this.
         PrivateField.of(node, "lastLeaderTimestamp")
-                .setLong(nowMillis + timeoutMillis - usualMillis);
+                .setLong(nowMillis + timeoutMillis - baseMillis);
     }
 
     private RepeatedTimer voteTimer() {

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import java.util.List;
 
-/** The steps by which a node holds an election before its timers would. All of them may block. */
+/** Operations that let a node start an election before its timers fire. All of them may block. */
 public interface ElectionControl {
     long term();
 
@@ -22,8 +22,6 @@ public interface ElectionControl {
     /** Starts a pre-vote, if this node is a follower whose election timeout is over. */
     void requestPreVotes();
 
-    /**
-     * Stops waiting for the outcome of this term's vote and starts a pre-vote, unless it is known.
-     */
+    /** Abandons this term's vote and starts a pre-vote, unless the outcome is already known. */
     void abandonVote();
 }

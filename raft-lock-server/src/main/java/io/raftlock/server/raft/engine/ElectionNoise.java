@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 /**
  * Recognises the warnings that the engine logs in every election: the node itself logs who leads. A
  * warning that a member is unreachable is noise only for as long as an election takes. After that
- * it tells why nobody leads, and is worth a line once a minute. For use by any thread.
+ * it explains why there is no leader, and is logged once a minute. Thread-safe.
  */
 public final class ElectionNoise {
     private static final String ENGINE = "com.alipay.sofa.jraft.";
@@ -45,9 +45,9 @@ public final class ElectionNoise {
     /**
      * Returns whether a warning or error is noise.
      *
-     * @param message with its placeholders
+     * @param message the message template, with placeholders
      * @param formatted returns the message with its arguments
-     * @param nowMillis by any clock, always the same
+     * @param nowMillis the current time, from the same clock on every call
      */
     public synchronized boolean contains(
             String logger, String message, Supplier<String> formatted, long nowMillis) {

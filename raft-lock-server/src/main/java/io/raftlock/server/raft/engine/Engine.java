@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** What JRaft has once per JVM: settings, storage options and thread pools. */
+/** JRaft's JVM-wide settings, storage options and thread pools. */
 public final class Engine {
     private static final int CALLBACK_THREADS = 16;
     private static final int RPC_THREADS = 16;
@@ -44,8 +44,8 @@ public final class Engine {
      */
     private static final long TABLE_BYTES_PER_SECOND = 64L << 20;
 
-    /** The interval at which the next piece of a file may be written, of less than 1 MiB. */
-    private static final long TABLE_PAUSE_MICROS = 10_000;
+    /** The rate limiter's refill period, short enough to keep each burst below 1 MiB. */
+    private static final long TABLE_REFILL_MICROS = 10_000;
 
     private static final int INFO_LOGS = 10;
     private static final long INFO_LOG_BYTES = 4L << 20;
@@ -58,8 +58,8 @@ public final class Engine {
     static final Map<String, String> JRAFT_PROPERTIES =
             Map.of(
                     "jraft.rpc.closure.threadpool.size.max", "500",
-                    // Each thread that has ever sent entries would keep its buffers, each as large
-                    // as the largest request: megabytes that no limit counts.
+                    // Otherwise each thread that has ever sent entries would keep its buffers, each
+                    // as large as the largest request: megabytes that no limit counts.
                     "jraft.max_collector_size_per_thread", "0",
                     // With more threads, each timer that is due wakes a second one, which then
                     // waits for the next.
@@ -79,7 +79,8 @@ public final class Engine {
     /**
      * Loads RocksDB and sets its options. Must be called before the first node starts.
      *
-     * @param dataDir stands in for a temporary directory that is read-only, full or mounted noexec
+     * @param dataDir where to unpack RocksDB if the temporary directory is read-only, full or
+     *     mounted noexec
      * @throws NodeStartException if RocksDB cannot run on this machine
      */
     public static synchronized void prepareStorage(Path dataDir) throws NodeStartException {
@@ -117,7 +118,7 @@ public final class Engine {
         options.setMaxTotalWalSize(WAL_BYTES);
         // RocksDB merges two tables at a time, its default. More at a time would write less in
         // total, but the log would take up to twice the disk space at the same rate.
-        options.setRateLimiter(new RateLimiter(TABLE_BYTES_PER_SECOND, TABLE_PAUSE_MICROS));
+        options.setRateLimiter(new RateLimiter(TABLE_BYTES_PER_SECOND, TABLE_REFILL_MICROS));
         options.setKeepLogFileNum(INFO_LOGS);
         options.setMaxLogFileSize(INFO_LOG_BYTES);
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, options);
@@ -142,7 +143,7 @@ public final class Engine {
         return pool;
     }
 
-    /** Returns new threads for those requests of a node's peers whose handling can block. */
+    /** Returns a new pool for peer requests whose handlers can block. */
     public static ThreadPoolExecutor rpc() {
         return pool(RPC_THREADS, new LinkedBlockingQueue<>(RPC_QUEUE), "raft-rpc");
     }

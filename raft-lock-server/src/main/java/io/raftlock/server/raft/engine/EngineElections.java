@@ -18,7 +18,7 @@ import java.util.concurrent.locks.Lock;
 /**
  * Lets a JRaft node's election timeouts end early. The engine has no API for that: its {@code
  * TimeoutNow} skips the pre-vote. Nothing here does more than the engine's own timers or its
- * shutdown would do. For any thread that may block.
+ * shutdown would do. Thread-safe; methods may block.
  */
 public final class EngineElections implements ElectionControl {
     private final Node node;
@@ -38,14 +38,16 @@ public final class EngineElections implements ElectionControl {
     public EngineElections(Node node) {
         this.node = node;
         try {
-            writeLock = (Lock) open(NodeImpl.class.getDeclaredField("writeLock")).get(node);
-            term = open(NodeImpl.class.getDeclaredField("currTerm"));
-            ballotBox = open(NodeImpl.class.getDeclaredField("ballotBox"));
-            lastLeaderTimestamp = open(NodeImpl.class.getDeclaredField("lastLeaderTimestamp"));
-            handleElectionTimeout = open(NodeImpl.class.getDeclaredMethod("handleElectionTimeout"));
-            handleVoteTimeout = open(NodeImpl.class.getDeclaredMethod("handleVoteTimeout"));
+            writeLock = (Lock) accessible(NodeImpl.class.getDeclaredField("writeLock")).get(node);
+            term = accessible(NodeImpl.class.getDeclaredField("currTerm"));
+            ballotBox = accessible(NodeImpl.class.getDeclaredField("ballotBox"));
+            lastLeaderTimestamp =
+                    accessible(NodeImpl.class.getDeclaredField("lastLeaderTimestamp"));
+            handleElectionTimeout =
+                    accessible(NodeImpl.class.getDeclaredMethod("handleElectionTimeout"));
+            handleVoteTimeout = accessible(NodeImpl.class.getDeclaredMethod("handleVoteTimeout"));
             stepDown =
-                    open(
+                    accessible(
                             NodeImpl.class.getDeclaredMethod(
                                     "stepDown", long.class, boolean.class, Status.class));
         } catch (ReflectiveOperationException e) {
@@ -53,7 +55,7 @@ public final class EngineElections implements ElectionControl {
         }
     }
 
-    private static <T extends AccessibleObject> T open(T member) {
+    private static <T extends AccessibleObject> T accessible(T member) {
         member.setAccessible(true);
         return member;
     }
@@ -122,7 +124,10 @@ public final class EngineElections implements ElectionControl {
                 });
     }
 
-    /** The node's own method returns only what the state machine's thread has seen. */
+    /**
+     * Reads the commit index from the ballot box. The node's own getter returns only what the apply
+     * thread has seen.
+     */
     private long committedIndex() throws IllegalAccessException {
         return ((BallotBox) ballotBox.get(node)).getLastCommittedIndex();
     }

@@ -34,12 +34,15 @@ public final class EngineOptions {
 
     private static final int BYTES_PER_APPEND = 64 << 10;
 
-    /** For the whole transfer. The receiver gives up by itself when no more data arrives. */
+    /**
+     * The timeout for a whole snapshot transfer. The receiver gives up by itself when no more data
+     * arrives.
+     */
     private static final int SNAPSHOT_TIMEOUT_MILLIS = 3_600_000;
 
     private static final int RPC_THREADS = 16;
 
-    /** Not more, since each heartbeat wakes threads of nodes that are idle otherwise. */
+    /** Kept low, since each heartbeat wakes threads on otherwise idle nodes. */
     static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 5;
 
     private EngineOptions() {}
@@ -76,7 +79,7 @@ public final class EngineOptions {
         return options;
     }
 
-    /** Each timer that is not shared takes a thread. */
+    /** Shares all timers, since each unshared one needs its own thread. */
     private static void shareTimers(NodeOptions options) {
         options.setSharedElectionTimer(true);
         options.setSharedVoteTimer(true);
@@ -89,13 +92,13 @@ public final class EngineOptions {
         RaftOptions options = new RaftOptions();
         options.setMaxElectionDelayMs(tuning.electionDelayMillis());
         options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
-        // This affects only the receiver, which a reset connection could leave unresponsive for 15
-        // s.
+        // Pipelining affects only the receiver, where it can cause a 15 s stall after a connection
+        // reset.
         options.setReplicatorPipeline(false);
         options.setMaxReplicatorInflightMsgs(APPENDS_IN_FLIGHT);
         options.setMaxBodySize(BYTES_PER_APPEND);
-        // It would be computed byte by byte, three times per entry. On the network the checksum of
-        // the frame protects the entry, on disk that of RocksDB.
+        // The engine would compute this checksum byte by byte, three times per entry. Entries are
+        // already protected by frame checksums on the network and by RocksDB's on disk.
         options.setEnableLogEntryChecksum(false);
         options.setSync(true);
         options.setApplyBatch(APPLY_BATCH);

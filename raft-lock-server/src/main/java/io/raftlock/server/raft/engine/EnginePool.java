@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the callbacks of a cluster's nodes on its threads, except for one task: the thread that has
- * appended an entry itself makes the replicators send it. Otherwise every answer would have to wait
- * until a thread for each follower wakes up. All followers are sent an entry at once: if one were
- * served later, every answer would wait for that one whenever another one stalls.
+ * Runs the engine's callbacks for a cluster's nodes. One task runs inline instead: the thread that
+ * appends an entry also has the replicators send it, so that responses do not wait for one thread
+ * per follower to wake up. The entry goes to all followers immediately; if one were served later, a
+ * stall of another would delay every response.
  *
  * <p>When the engine submits that task, it holds the node's write lock, which it also takes before
  * a replicator's lock elsewhere, and not the log's lock. A replicator that finds more to send
@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 final class EnginePool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;
 
-    /** Begins the class name of the task: only the class that creates the lambda identifies it. */
+    /**
+     * The class name prefix of the send task, a lambda that only its enclosing class identifies.
+     */
     private static final String LOG_TASK =
             "com.alipay.sofa.jraft.storage.impl.LogManagerImpl$$Lambda";
 
-    /** Begins the name of the queue, and of its thread, on which the engine appends entries. */
+    /** The name prefix of the queue and thread on which the engine appends entries. */
     static final String APPENDING_QUEUE = "JRaft-NodeImpl-Disruptor-";
 
     private static final ThreadLocal<Boolean> IS_SENDING = ThreadLocal.withInitial(() -> false);
@@ -47,14 +49,14 @@ final class EnginePool extends ThreadPoolExecutor {
         if (!isSendTask(task)) {
             return super.submit(task);
         }
-        FutureTask<?> now = new FutureTask<>(task, null);
+        FutureTask<?> inline = new FutureTask<>(task, null);
         IS_SENDING.set(true);
         try {
-            now.run();
+            inline.run();
         } finally {
             IS_SENDING.set(false);
         }
-        return now;
+        return inline;
     }
 
     private static boolean isSendTask(Runnable task) {

@@ -3,8 +3,8 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.Node;
 
 /**
- * How far a started engine has come with its log. Takes none of its locks, so it never blocks, and
- * values may be slightly out of date. For use by any thread.
+ * Reads the term and log indexes of a running engine. Takes none of its locks, so it never blocks,
+ * and values may be slightly out of date. Thread-safe.
  */
 public final class EnginePositions {
     private final CheckedStorage storage;
@@ -42,7 +42,10 @@ public final class EnginePositions {
         return committed.getLong();
     }
 
-    /** Advances with each entry, unlike the engine's own index, which waits for a whole batch. */
+    /**
+     * Returns the last applied index. It advances with each entry, unlike the engine's own index,
+     * which waits for a whole batch.
+     */
     public long applied() {
         return Math.max(applied.getLong(), applying.getLong() - 1);
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * <p>One thread waits until tasks are due, and hands them to other threads. The engine takes the
  * lock of a follower's replicator for them, which may be held for as long as a disk takes. If the
  * tasks ran on the one thread, the heartbeats to all other followers would wait too, and the leader
- * would take those for dead.
+ * would consider them dead.
  *
  * @param executor runs the tasks that are due
  */
@@ -33,13 +33,16 @@ record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler 
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
         long millis = unit.toMillis(delay);
         return timer.schedule(
-                () -> handOver(command),
+                () -> dispatch(command),
                 millis > MAX_DELAY_MILLIS ? HEARTBEAT_MILLIS : millis,
                 TimeUnit.MILLISECONDS);
     }
 
-    /** No task may be lost: each heartbeat schedules the next one. */
-    private void handOver(Runnable command) {
+    /**
+     * Runs the task on the executor, or inline if it is rejected. No task may be lost, because each
+     * heartbeat schedules the next.
+     */
+    private void dispatch(Runnable command) {
         try {
             executor.execute(command);
         } catch (RejectedExecutionException full) {

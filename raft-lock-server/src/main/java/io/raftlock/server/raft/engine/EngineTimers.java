@@ -58,7 +58,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     /**
      * A timer with one pending timeout at most, for a task that the engine repeats. The engine asks
      * for the next timeout whenever the task has run. If it restarts the task while that runs, it
-     * asks twice, and without this class both timeouts would repeat for ever.
+     * asks twice, and without this class both timeouts would repeat forever.
      */
     static final class SingleTimeout implements Timer {
         private final Timer timer;
@@ -85,15 +85,15 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
     }
 
     /**
-     * Makes a follower check its leader more often. All that this timer is for is to notice that
-     * the leader has been silent for an election timeout. The engine checks once per timeout, so it
+     * Makes a follower check its leader more often. This timer's only purpose is to detect that the
+     * leader has been silent for an election timeout. The engine checks once per timeout, so it
      * would notice up to one timeout late, and another one if its pre-vote came too early for
      * another node.
      */
     record LeaderChecks(Timer timer) implements Timer {
         /**
-         * With more, a node whose pre-votes fail would repeat them too soon for another one to
-         * succeed.
+         * Checks per election timeout. With more, a node whose pre-votes fail would retry too soon
+         * for another node to succeed.
          */
         static final int PER_TIMEOUT = 3;
 
@@ -111,8 +111,8 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     /**
      * Makes a leader ignore a late check of its quorum. The leader steps down if no majority has
-     * answered lately. But if the check comes late, this process was paused, and the answers may be
-     * there unread: the next check decides.
+     * responded recently. But if the check comes late, this process was paused, and the responses
+     * may still be unread: the next check decides.
      */
     record QuorumChecks(Timer timer, LongSupplier nanoTime) implements Timer {
         static final Duration MAX_LATENESS = Duration.ofMillis(100);

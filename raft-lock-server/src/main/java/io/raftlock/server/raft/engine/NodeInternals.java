@@ -18,16 +18,16 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 
-/** What the server needs of a JRaft node that the interface {@link Node} does not offer. */
+/** Operations on a JRaft node that the {@link Node} interface does not offer. */
 public final class NodeInternals {
     private static final Logger LOG = LoggerFactory.getLogger(NodeInternals.class);
 
-    /** Begins the name of each of the engine's states. */
+    /** The common prefix of the engine's state names. */
     static final String STATE_PREFIX = "STATE_";
 
     private NodeInternals() {}
 
-    /** Makes a node. Its address must be registered before, or the engine refuses to make it. */
+    /** Creates a node, first registering its address as the engine requires. */
     public static Node create(String cluster, PeerId id) {
         NodeManager.getInstance().addAddress(id.getEndpoint());
         return RaftServiceFactory.createRaftNode(cluster, id);
@@ -60,7 +60,9 @@ public final class NodeInternals {
         return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
     }
 
-    /** Shuts the node down, however far its start came; returns false if the deadline passed. */
+    /**
+     * Shuts the node down, even if it is only partly started; returns false if the deadline passed.
+     */
     public static boolean shutDown(Node node, BooleanSupplier deadlinePassed) {
         CountDownLatch down = new CountDownLatch(1);
         try {

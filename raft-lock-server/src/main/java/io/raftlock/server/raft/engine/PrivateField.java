@@ -2,7 +2,7 @@ package io.raftlock.server.raft.engine;
 
 import java.lang.reflect.Field;
 
-/** A field of the engine that it has no accessor for, or none that works without its locks. */
+/** Reflective access to an engine field that has no accessor, or only one that takes a lock. */
 record PrivateField(Object owner, Field field) {
     static PrivateField of(Object owner, String name) {
         try {

@@ -14,8 +14,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A timer whose thread ends when nothing is due any more. The engine never stops the timer that it
- * makes once per JVM: its thread would outlive the nodes of a program.
+ * A timer whose thread exits when idle. The engine never stops its JVM-wide timer, so the thread
+ * would otherwise outlive an application's nodes.
  */
 final class RestingTimer implements Timer {
     private static final Logger LOG = LoggerFactory.getLogger(RestingTimer.class);
@@ -29,9 +29,9 @@ final class RestingTimer implements Timer {
                 new ScheduledThreadPoolExecutor(
                         1,
                         task -> {
-                            Thread made = new Thread(task, name);
-                            made.setDaemon(true);
-                            return made;
+                            Thread daemon = new Thread(task, name);
+                            daemon.setDaemon(true);
+                            return daemon;
                         });
         thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);

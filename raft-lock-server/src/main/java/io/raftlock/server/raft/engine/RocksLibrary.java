@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Loads the native library of RocksDB and leaves no file of it on the disk. RocksDB itself leaves
- * 15 MiB in the directory for temporary files whenever a process is killed.
+ * Loads RocksDB's native library without leaving a copy on disk. RocksDB's own loader leaks 15 MiB
+ * in the temporary directory whenever a process is killed.
  *
  * <p>Windows does not delete a library that is loaded. There the copy stays until the next process
  * loads the library.
@@ -37,7 +37,7 @@ final class RocksLibrary {
     private RocksLibrary() {}
 
     /**
-     * Loads it, unless it is loaded. Must be called before any other use of RocksDB.
+     * Loads the library if necessary. Must be called before any other use of RocksDB.
      *
      * @param directories where to try unpacking it, in this order
      * @throws NodeStartException if it cannot be loaded from any of them
@@ -73,7 +73,7 @@ final class RocksLibrary {
         }
     }
 
-    /** Deletes the copies of processes that have ended, as far as this user may. */
+    /** Deletes the copies left by dead processes, where permissions allow. */
     static void deleteLeftovers(Path directory) {
         try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path copy : copies) {
@@ -89,7 +89,10 @@ final class RocksLibrary {
         }
     }
 
-    /** This process may have the id of one that has ended. Its own copy cannot be deleted. */
+    /**
+     * Whether another live process has this id. The current process may have reused a dead one's
+     * id, and is safe to exclude because its loaded copy cannot be deleted.
+     */
     private static boolean isOtherProcess(long pid) {
         return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
     }

@@ -3,8 +3,8 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
- * The address of the node from which a snapshot is copied. The engine splits the address at colons,
- * which an IPv6 address contains itself: so its colons become underscores for the engine.
+ * Escapes the address of a snapshot's source node. The engine splits addresses at colons, so the
+ * colons in an IPv6 address are replaced with underscores.
  */
 public final class SnapshotAddress {
     private SnapshotAddress() {}
@@ -20,11 +20,11 @@ public final class SnapshotAddress {
                         + uri.substring(end);
     }
 
-    /** Returns the true address for one that the engine has parsed. */
-    public static Endpoint real(Endpoint read) {
-        String host = read.getIp();
+    /** Restores the colons in an address that the engine has parsed. */
+    public static Endpoint real(Endpoint parsed) {
+        String host = parsed.getIp();
         return host.startsWith("[") && host.indexOf('_') > 0
-                ? new Endpoint(host.replace('_', ':'), read.getPort())
-                : read;
+                ? new Endpoint(host.replace('_', ':'), parsed.getPort())
+                : parsed;
     }
 }

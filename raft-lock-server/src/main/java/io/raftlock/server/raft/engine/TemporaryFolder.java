@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** A directory of files that are no longer needed. */
+/** Deletes temporary directories. */
 final class TemporaryFolder {
     private TemporaryFolder() {}
 
