@@ -43,12 +43,12 @@ public final class CheckedLog implements LogStorage {
     private @Nullable LogEntryDecoder decoder;
     private String group = "";
 
-    /** The last index that the engine asked to truncate before, which happens at its next call. */
-    private long pendingCut;
+    /** The index passed to the last {@link #truncatePrefix} call, which the next call applies. */
+    private long deferredFirstKept;
 
     private volatile long syncedIndex;
 
-    /** Makes a log that counts in {@code syncs} how long each append takes. */
+    /** Creates a log that records the duration of each append in {@code syncs}. */
     public CheckedLog(Path directory, Failures failures, Histogram syncs) {
         this.syncs = syncs;
         this.directory = directory;
@@ -56,7 +56,10 @@ public final class CheckedLog implements LogStorage {
         this.room = new WalRoom(directory);
     }
 
-    /** Returns the last index that is on disk, in the log or in a snapshot. For any thread. */
+    /**
+     * Returns the last index that is on disk, in the log or in a snapshot. May be called from any
+     * thread.
+     */
     public long syncedIndex() {
         return syncedIndex;
     }
@@ -93,8 +96,8 @@ public final class CheckedLog implements LogStorage {
     }
 
     /**
-     * When a snapshot had replaced the log, earlier versions started the new log with an entry of
-     * term 0. With that as its last entry, a node would vote for any candidate.
+     * Removes the term 0 entry with which earlier versions started a new log after installing a
+     * snapshot. With that as its last entry, a node would vote for any candidate.
      */
     private void dropPlaceholder(RocksLog opened) throws RocksDBException {
         LogEntry last = read(opened.last());
@@ -152,7 +155,7 @@ public final class CheckedLog implements LogStorage {
         try {
             return read(index);
         } catch (RocksDBException failure) {
-            // The engine stops then, without giving the reason.
+            // Record the reason, which the engine omits when it stops.
             note("entry " + index + " of the log", "read", failure);
             return null;
         }
@@ -182,12 +185,12 @@ public final class CheckedLog implements LogStorage {
         if (entries.isEmpty()) {
             return 0;
         }
-        boolean isWritten = isDone(() -> append(entries));
+        boolean isWritten = tryWrite(() -> append(entries));
         if (isWritten) {
             syncedIndex = entries.get(entries.size() - 1).getId().getIndex();
             recent.written(entries);
         }
-        room.keep();
+        room.replenish();
         return isWritten ? entries.size() : 0;
     }
 
@@ -208,9 +211,9 @@ public final class CheckedLog implements LogStorage {
     }
 
     /**
-     * Truncates the log where the previous call asked for it, not this one. The engine may truncate
+     * Truncates the log at the index requested by the previous call. The engine may truncate
      * entries that the replicator of a slow follower is about to read, and stops the node if those
-     * are gone. Until the next call, one snapshot later, they have been read.
+     * are gone. By the next call, one snapshot later, they have been read.
      *
      * <p>If the log ends before {@code firstKept}, it is truncated at once, as it would have a gap.
      * Nothing reads there: only a follower's log can end before its snapshot.
@@ -218,17 +221,17 @@ public final class CheckedLog implements LogStorage {
     @Override
     public boolean truncatePrefix(long firstKept) {
         boolean leavesGap = firstKept > getLastLogIndex() + 1;
-        long cut = leavesGap ? firstKept : pendingCut;
-        pendingCut = firstKept;
+        long cut = leavesGap ? firstKept : deferredFirstKept;
+        deferredFirstKept = firstKept;
         if (leavesGap) {
             syncedIndex = firstKept - 1;
         }
-        return cut <= log().first() || isDone(() -> cutBefore(cut));
+        return cut <= log().first() || tryWrite(() -> truncateBefore(cut));
     }
 
-    private void cutBefore(long index) throws RocksDBException {
+    private void truncateBefore(long index) throws RocksDBException {
         recent.clear();
-        log().cutBefore(index);
+        log().truncateBefore(index);
         ThreadPoolsFactory.runInThread(group, this::reclaim);
     }
 
@@ -244,22 +247,22 @@ public final class CheckedLog implements LogStorage {
     public boolean truncateSuffix(long lastKept) {
         syncedIndex = lastKept;
         recent.clear();
-        return isDone(() -> log().cutAfter(lastKept));
+        return tryWrite(() -> log().truncateAfter(lastKept));
     }
 
     @Override
     public boolean reset(long next) {
         recent.clear();
-        pendingCut = 0;
+        deferredFirstKept = 0;
         syncedIndex = next - 1;
-        return isDone(() -> log().restartAt(next));
+        return tryWrite(() -> log().restartAt(next));
     }
 
     private interface Write {
         void run() throws RocksDBException;
     }
 
-    private boolean isDone(Write write) {
+    private boolean tryWrite(Write write) {
         try {
             write.run();
             return true;
@@ -275,13 +278,13 @@ public final class CheckedLog implements LogStorage {
         return Objects.requireNonNull(log, "not open");
     }
 
-    private void note(String what, String done, Exception failure) {
+    private void note(String what, String verb, Exception failure) {
         failures.note(
                 "%s in %s cannot be %s %s"
                         .formatted(
                                 what,
                                 directory,
-                                done,
+                                verb,
                                 DiskFault.explain(
                                         directory,
                                         failure,

@@ -20,11 +20,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The data directory of one node, with its log, vote and snapshots. It names its node, and no other
- * node touches it. While it is open, no other process can open it.
+ * The data directory of one node, with its log, vote and snapshots. It records its node's identity,
+ * and other nodes refuse to use it. While it is open, no other process can open it.
  */
 public final class DataDirectory implements AutoCloseable {
-    /** What an operator has to do if a part is damaged, but not the vote. */
+    /**
+     * Advice to the operator for a damaged log or snapshot. It does not apply to a damaged vote.
+     */
     public static final String REBUILD =
             "keep it as it is, and rebuild the node from the leader's snapshot, as described in"
                     + " docs/runbook.md under \"Rebuild a node\"";
@@ -98,7 +100,7 @@ public final class DataDirectory implements AutoCloseable {
                 PrivateDirectory.restrict(root);
                 DataFiles.deleteScratch(root);
                 DataDirectory opened = new DataDirectory(root, lock, user);
-                opened.handOver();
+                opened.restoreOwnership();
                 return opened;
             } catch (IOException | NodeStartException failure) {
                 lock.close();
@@ -127,8 +129,8 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Lets a service use its directory after root has run the node by hand. */
-    private void handOver() {
+    /** Returns root's files to the service user, in case root has run the node manually. */
+    private void restoreOwnership() {
         try {
             user.takeData(root);
         } catch (IOException failure) {
@@ -151,7 +153,7 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("snapshot");
     }
 
-    /** Returns where the lock history is kept. A node starts whatever state that is in. */
+    /** Returns the lock history's directory. Its condition never prevents a node from starting. */
     public static Path history(Path root) {
         return root.resolve(HISTORY);
     }
@@ -160,14 +162,14 @@ public final class DataDirectory implements AutoCloseable {
         return !isMissingOrEmpty(snapshot());
     }
 
-    /** Lets other processes open it. */
+    /** Unlocks the directory. */
     @Override
     public void close() {
-        handOver();
+        restoreOwnership();
         try {
             lock.close();
         } catch (IOException ignored) {
-            // The lock ends with the process at the latest.
+            // The lock is released when the process exits, at the latest.
         }
     }
 
@@ -207,7 +209,10 @@ public final class DataDirectory implements AutoCloseable {
                 || DataFiles.isIgnored(name);
     }
 
-    /** Someone else's directory of that name must not be taken for a damaged history. */
+    /**
+     * Whether the directory looks like a lock history. An unrelated directory with the same name
+     * must not be mistaken for a damaged one.
+     */
     private static boolean isHistory(Path directory) {
         return Files.isDirectory(directory)
                 && (isMissingOrEmpty(directory) || Files.exists(directory.resolve("CURRENT")));

@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Tells a node's files from the other entries of its data directory. */
+/** Distinguishes a node's files from the other entries of its data directory. */
 public final class DataFiles {
     /** What file systems keep at the root of a volume. */
-    private static final Set<String> OF_FILE_SYSTEM = Set.of("lost+found", ".snapshot", ".zfs");
+    private static final Set<String> FILE_SYSTEM_ENTRIES =
+            Set.of("lost+found", ".snapshot", ".zfs");
 
     private DataFiles() {}
 
-    /** Whether an entry with this name leaves a directory as good as empty. */
+    /** Whether to ignore this entry when deciding if a directory is empty. */
     static boolean isIgnored(String name) {
-        return OF_FILE_SYSTEM.contains(name) || name.startsWith(Disks.SCRATCH_PREFIX);
+        return FILE_SYSTEM_ENTRIES.contains(name) || name.startsWith(Disks.SCRATCH_PREFIX);
     }
 
     /** Returns one of the node's files that this process has no access to, if there is one. */
@@ -67,7 +68,7 @@ public final class DataFiles {
         }
     }
 
-    /** Deletes the scratch files of killed processes, as far as this user may. */
+    /** Deletes the scratch files of killed processes, where permissions allow. */
     static void deleteScratch(Path root) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path entry : entries(root)) {
@@ -81,7 +82,7 @@ public final class DataFiles {
     private static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.toList();
-        } catch (AccessDeniedException | NoSuchFileException closedOrGone) {
+        } catch (AccessDeniedException | NoSuchFileException deniedOrMissing) {
             return List.of();
         }
     }

@@ -14,8 +14,8 @@ public final class DirectWrites {
     private DirectWrites() {}
 
     /**
-     * Whether RocksDB can write a table in that directory with it. Opening a file proves nothing:
-     * some file systems need a larger alignment than RocksDB derives from the device.
+     * Whether RocksDB can write a table in that directory with direct I/O. Opening a file proves
+     * nothing: some file systems need a larger alignment than RocksDB derives from the device.
      */
     public static boolean arePossible(Path directory) {
         Path probe = directory.resolve("direct.probe");

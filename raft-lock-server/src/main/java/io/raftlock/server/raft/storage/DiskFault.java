@@ -21,25 +21,25 @@ public enum DiskFault {
             "the file system is read-only",
             "find out why, mount it read-write, and start the node again");
 
-    /** With less free space than this, an unknown error counts as that of a full disk. */
+    /** With less free space than this, an unknown error is attributed to a full disk. */
     private static final long FULL_BYTES = 64 * 1024;
 
-    /** Part of the error's text, if that is in English. */
+    /** A substring of the system's error message in an English locale. */
     private final String text;
 
-    private final String what;
+    private final String description;
     private final String advice;
 
-    DiskFault(String text, String what, String advice) {
+    DiskFault(String text, String description, String advice) {
         this.text = text;
-        this.what = what;
+        this.description = description;
         this.advice = advice;
     }
 
     /**
      * Returns the reason in parentheses and the advice to the operator, as the end of a sentence.
      *
-     * @param path of what could not be written
+     * @param path the path that could not be written
      * @param otherwise the advice if the disk accepts writes
      */
     static String explain(Path path, Throwable failure, String otherwise) {
@@ -54,7 +54,7 @@ public enum DiskFault {
         if (fault == null) {
             return failure.toString();
         }
-        return fault == FULL ? fault.what + freeSpace(path) : fault.what;
+        return fault == FULL ? fault.description + freeSpace(path) : fault.description;
     }
 
     /** Returns what is wrong with the disk, or null if the failure has another cause. */
@@ -66,15 +66,15 @@ public enum DiskFault {
                     return fault;
                 }
             }
-            if (isOfDisk(each)) {
-                // The text can be in any language.
+            if (isDiskError(each)) {
+                // The message may be localized, so inspect the disk itself.
                 return seenOn(path);
             }
         }
         return null;
     }
 
-    private static boolean isOfDisk(Throwable failure) {
+    private static boolean isDiskError(Throwable failure) {
         if (failure instanceof RocksDBException rocks) {
             Status status = rocks.getStatus();
             return status != null && status.getCode() == Status.Code.IOError;
@@ -82,7 +82,7 @@ public enum DiskFault {
         return failure instanceof IOException && !(failure instanceof AccessDeniedException);
     }
 
-    /** Returns what is visibly wrong with the disk now, or null. */
+    /** Inspects the disk and returns its current fault, or null if none is evident. */
     public static @Nullable DiskFault seenOn(Path path) {
         Path existing = Disks.nearestExisting(path);
         if (Disks.isReadOnly(existing)) {

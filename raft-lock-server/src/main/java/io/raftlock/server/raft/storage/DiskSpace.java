@@ -3,8 +3,8 @@ package io.raftlock.server.raft.storage;
 /**
  * The free space for a node's log.
  *
- * @param freeBytes at the last check, or -1 if unknown
- * @param isLow whether the node transfers leadership because there is so little
+ * @param freeBytes the free space at the last check, or -1 if unknown
+ * @param isLow whether space is so low that the node transfers leadership
  */
 public record DiskSpace(long freeBytes, boolean isLow) {
     public static final DiskSpace UNKNOWN = new DiskSpace(-1, false);

@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
 /**
- * The one place that asks about the file system of a path. {@link Files#getFileStore} needs the
- * path's mount point, and fails with "Mount point not found" in a chroot whose root is not one.
+ * Queries the file system of a path. All such queries belong here, because {@link
+ * Files#getFileStore} needs the path's mount point, and fails with "Mount point not found" in a
+ * chroot whose root is not one.
  */
 public final class Disks {
     /**
-     * Starts the names of short-lived files, which a killed process may leave in a data directory.
+     * The name prefix of short-lived files, which a killed process may leave in a data directory.
      */
     public static final String SCRATCH_PREFIX = "raft-lock-scratch-";
 
@@ -37,7 +38,7 @@ public final class Disks {
     }
 
     /**
-     * Returns whether the kernel refuses writes to the path for another reason than its
+     * Returns whether the kernel refuses writes to the path for a reason other than its
      * permissions. The mount table cannot tell: a directory may be bind-mounted writable from a
      * read-only mount.
      */

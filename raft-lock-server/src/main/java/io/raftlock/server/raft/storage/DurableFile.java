@@ -34,7 +34,7 @@ public final class DurableFile {
         }
     }
 
-    /** Renames a file or directory; it has its new name after a crash too. */
+    /** Renames a file or directory atomically and durably. */
     public static void move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         forceName(to);

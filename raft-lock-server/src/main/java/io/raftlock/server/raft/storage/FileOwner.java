@@ -32,10 +32,13 @@ public final class FileOwner {
             return ROOT;
         }
         Path existing = Disks.nearestExisting(path);
-        return new FileOwner(number(existing, "uid"), number(existing, "gid"));
+        return new FileOwner(unixAttribute(existing, "uid"), unixAttribute(existing, "gid"));
     }
 
-    /** Returns whose node uses the data directory. Root may have made a new one by hand. */
+    /**
+     * Returns the user that the directory's node runs as. A new directory owned by root may have
+     * been created manually, so its parent's owner is used.
+     */
     static FileOwner ofData(Path root) throws IOException {
         Path identity = root.resolve(DataDirectory.IDENTITY);
         FileOwner owner = of(identity);
@@ -44,18 +47,23 @@ public final class FileOwner {
                 : of(root.toAbsolutePath().resolveSibling("."));
     }
 
-    /** Takes over a file or directory of root's. Links are skipped, as they can lead anywhere. */
+    /**
+     * Gives a root-owned file or directory to this user. Links are skipped, as they can point
+     * anywhere.
+     */
     public void take(Path path) throws IOException {
-        if ((uid == 0 && gid == 0) || Files.isSymbolicLink(path) || number(path, "uid") != 0) {
+        if ((uid == 0 && gid == 0)
+                || Files.isSymbolicLink(path)
+                || unixAttribute(path, "uid") != 0) {
             return;
         }
-        if (Files.isDirectory(path) || number(path, "nlink") == 1) {
+        if (Files.isDirectory(path) || unixAttribute(path, "nlink") == 1) {
             try {
                 Files.setAttribute(path, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
                 Files.setAttribute(path, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
             } catch (FileSystemException notPermitted) {
-                // As in a container without capabilities. The file is still whole, and root can use
-                // it.
+                // This happens in a container without capabilities. The file is intact, and root
+                // can still use it.
                 if (!hasWarned.getAndSet(true)) {
                     LoggerFactory.getLogger(FileOwner.class)
                             .warn(
@@ -66,7 +74,9 @@ public final class FileOwner {
         }
     }
 
-    /** Takes over a data directory with the node's files, and nothing else that is in it. */
+    /**
+     * Gives a data directory and the node's files to this user, leaving other files in it alone.
+     */
     void takeData(Path root) throws IOException {
         if (uid != 0) {
             for (Path file : DataFiles.under(root)) {
@@ -76,7 +86,7 @@ public final class FileOwner {
         }
     }
 
-    private static int number(Path path, String attribute) throws IOException {
+    private static int unixAttribute(Path path, String attribute) throws IOException {
         return (Integer) Files.getAttribute(path, "unix:" + attribute);
     }
 }

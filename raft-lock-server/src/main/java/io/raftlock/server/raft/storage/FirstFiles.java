@@ -10,13 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The content of a new data directory, for the only voter of a cluster that begins with a state: a
- * snapshot at the first index, and no log.
+ * The content of a new data directory, for the only voter of a cluster that starts from an existing
+ * state: a snapshot at the first index, and no log.
  *
  * @param cluster name of the cluster
  * @param voter the node that gets the directory
- * @param membership as {@link DataDirectory#saveMembership} takes it
- * @param state at {@link #INDEX}
+ * @param membership the text for {@link DataDirectory#saveMembership}
+ * @param state the state at {@link #INDEX}
  */
 public record FirstFiles(String cluster, Member voter, String membership, Snapshot state) {
     /** The log index of the state; the first entry follows it. */

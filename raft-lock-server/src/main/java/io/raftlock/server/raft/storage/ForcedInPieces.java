@@ -6,14 +6,14 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 
 /**
- * Writes a large file on the disk of the log, and syncs it in pieces. An fsync of the log may have
- * to wait for one of these, for longer the larger it is. Syncing in pieces does not make the whole
- * file take longer.
+ * Writes a large file to the log's disk, syncing it in pieces. An fsync of the log may have to wait
+ * for one of these syncs, so they are kept small. This does not increase the total time to write
+ * the file.
  */
 public final class ForcedInPieces extends FilterOutputStream {
     private static final int PIECE_BYTES = 2 << 20;
 
-    /** Is asked before each piece, and throws if the file should not grow any more. */
+    /** Called before each piece, and throws if the file should not grow any more. */
     public interface Limit {
         void check() throws IOException;
     }

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a node that does not run. No node can start with it while it is open.
+ * The data directory of a stopped node. No node can start with it while it is open.
  *
- * <p>Its content is replaced as a whole: the new one is written to a directory inside, and from the
- * moment in which that gets its final name, each {@link #open} finishes the replacement. Inside and
- * not beside, as the data directory can be a mount point.
+ * <p>Its content is replaced atomically. The new content is staged in a subdirectory; once that is
+ * renamed to mark it complete, any later {@link #open} finishes an interrupted replacement. A
+ * sibling directory would not work, as the data directory can be a mount point.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String DRAFT = "new";
@@ -54,7 +54,7 @@ public final class OfflineDirectory implements AutoCloseable {
         return open(root, cluster, nodeId, DurableFile::move);
     }
 
-    /** For tests. */
+    /** Opens the directory with an injected {@link Mover}, for tests. */
     static OfflineDirectory open(Path root, String cluster, String nodeId, Mover mover)
             throws NodeStartException {
         try {
@@ -91,7 +91,7 @@ public final class OfflineDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether {@link #replace} had been interrupted before, and was finished by {@link #open}. */
+    /** Whether {@link #open} completed an interrupted call to {@link #replace}. */
     public boolean wasInterrupted() {
         return wasInterrupted;
     }
@@ -118,7 +118,7 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Replaces the content; when this returns, that is on disk.
+     * Durably replaces the directory's content.
      *
      * @return where the old content is kept, if there was any
      */
@@ -153,16 +153,17 @@ public final class OfflineDirectory implements AutoCloseable {
         }
     }
 
-    /** Can be repeated after a crash at any step. */
+    /** Moves the staged content into place. Can be repeated after a crash at any step. */
     private Optional<Path> finish() throws IOException {
         Path replacement = root.resolve(REPLACEMENT);
         Path old = Files.createDirectories(replacement.resolve(REPLACED));
         if (Files.exists(replacement.resolve(DataDirectory.IDENTITY))) {
-            // Without its identity, no node starts with the directory.
-            moveIfThere(root.resolve(DataDirectory.IDENTITY), old);
+            // Remove the identity file first, so that no node can start with a half-replaced
+            // directory.
+            moveIfExists(root.resolve(DataDirectory.IDENTITY), old);
             for (String part : parts()) {
                 if (Files.exists(replacement.resolve(part))) {
-                    moveIfThere(root.resolve(part), old);
+                    moveIfExists(root.resolve(part), old);
                     mover.move(replacement.resolve(part), root.resolve(part));
                 }
             }
@@ -186,7 +187,7 @@ public final class OfflineDirectory implements AutoCloseable {
                 .toList();
     }
 
-    private void moveIfThere(Path file, Path directory) throws IOException {
+    private void moveIfExists(Path file, Path directory) throws IOException {
         if (Files.exists(file)) {
             mover.move(file, directory.resolve(file.getFileName()));
         }
@@ -215,7 +216,7 @@ public final class OfflineDirectory implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException ignored) {
-            // The lock ends with the process at the latest.
+            // The lock is released when the process exits, at the latest.
         }
     }
 }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps other users of the machine out of a data directory. The engine creates its files with the
- * umask of the process, which Java cannot set, so the directories above them are closed instead.
+ * umask of the process, which Java cannot set, so access to their parent directories is restricted
+ * instead.
  */
 final class PrivateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
@@ -30,19 +31,22 @@ final class PrivateDirectory {
     static void create(Path root, FileOwner user) throws IOException {
         Path existing = Disks.nearestExisting(root);
         create(root);
-        for (Path made = root.toAbsolutePath();
-                made != null && !made.equals(existing);
-                made = made.getParent()) {
-            if (!made.normalize().startsWith(root.toAbsolutePath().normalize())
-                    && !made.endsWith("..")) {
-                letAllPass(made);
+        for (Path created = root.toAbsolutePath();
+                created != null && !created.equals(existing);
+                created = created.getParent()) {
+            if (!created.normalize().startsWith(root.toAbsolutePath().normalize())
+                    && !created.endsWith("..")) {
+                allowTraversal(created);
             }
-            user.take(made);
+            user.take(created);
         }
     }
 
-    /** Under a strict umask, a parent that root creates would lock the node's user out. */
-    private static void letAllPass(Path parent) {
+    /**
+     * Lets all users traverse the directory. Under a strict umask, a parent that root creates would
+     * lock the node's user out.
+     */
+    private static void allowTraversal(Path parent) {
         boolean unused = parent.toFile().setExecutable(true, /* ownerOnly= */ false);
     }
 
@@ -64,24 +68,25 @@ final class PrivateDirectory {
     }
 
     /**
-     * Takes all permissions from others than the owner and the group, on the directory and on its
-     * entries: the root of a volume often belongs to somebody else, and cannot be changed. Warns if
-     * data stay readable. Call it only for a directory that is known to be this node's.
+     * Applies {@code chmod o=} to the directory, and also to its entries, because the root of a
+     * volume often belongs to another user and cannot be changed. Warns if data remains readable.
+     * Call this only for a directory known to belong to this node.
      */
     static void restrict(Path root) throws IOException {
         if (!hasModes(root)) {
             return;
         }
-        boolean isRootClosed = close(root);
+        boolean isRootPrivate = denyOthers(root);
         List<Path> entries;
         try (Stream<Path> all = Files.list(root)) {
             entries = all.toList();
         }
         for (Path entry : entries) {
             boolean isPart = DataDirectory.PARTS.contains(String.valueOf(entry.getFileName()));
-            // A part may be a link to another disk; other links lead to what is not the node's.
+            // A part may be a link to another disk; other links point to files that are not the
+            // node's.
             boolean isLink = Files.isSymbolicLink(entry);
-            if ((isPart || !isLink) && !close(entry) && isPart && (isLink || !isRootClosed)) {
+            if ((isPart || !isLink) && !denyOthers(entry) && isPart && (isLink || !isRootPrivate)) {
                 LOG.warn(
                         "other users can read {}: have its owner run \"chmod o= {}\"",
                         entry,
@@ -90,15 +95,18 @@ final class PrivateDirectory {
         }
     }
 
-    /** Closes a file that is created after {@link #restrict}, if its file system allows that. */
+    /**
+     * Denies other users access to a file that is created after {@link #restrict}, if its file
+     * system allows that.
+     */
     static void restrictFile(Path file) {
         if (hasModes(file)) {
-            boolean unused = close(file);
+            boolean unused = denyOthers(file);
         }
     }
 
-    /** Returns whether others have no access now. */
-    private static boolean close(Path path) {
+    /** Removes all permissions for others, and returns whether they now have no access. */
+    private static boolean denyOthers(Path path) {
         try {
             int mode = (Integer) Files.getAttribute(path, MODE);
             if ((mode & OTHERS) != 0) {

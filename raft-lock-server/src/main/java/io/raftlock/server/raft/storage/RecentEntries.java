@@ -8,19 +8,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * A cache of the entries written last. The engine drops an entry once it is written and applied,
- * but needs it again for the next append request, which carries the term of its predecessor: the
- * leader reads it twice for each follower, and each follower once. For use by any thread.
+ * A cache of the most recently written entries. The engine drops an entry once it is written and
+ * applied, but needs it again for the next append request, which carries the term of its
+ * predecessor: the leader reads it twice for each follower, and each follower once. Thread-safe.
  */
 final class RecentEntries {
-    /** More than are in flight at a time. A power of two. */
-    private static final int COUNT = 8;
+    /** A power of two greater than the number of entries in flight. */
+    private static final int CAPACITY = 8;
 
     private final AtomicReferenceArray<@Nullable LogEntry> entries =
-            new AtomicReferenceArray<>(COUNT);
+            new AtomicReferenceArray<>(CAPACITY);
 
     void written(List<LogEntry> written) {
-        for (LogEntry each : written.subList(Math.max(0, written.size() - COUNT), written.size())) {
+        for (LogEntry each :
+                written.subList(Math.max(0, written.size() - CAPACITY), written.size())) {
             entries.set(slot(each.getId().getIndex()), each);
         }
     }
@@ -35,12 +36,12 @@ final class RecentEntries {
      * Must be called when the log is truncated, as other entries may follow with the same indexes.
      */
     void clear() {
-        for (int slot = 0; slot < COUNT; slot++) {
+        for (int slot = 0; slot < CAPACITY; slot++) {
             entries.set(slot, null);
         }
     }
 
     private static int slot(long index) {
-        return (int) (index & (COUNT - 1));
+        return (int) (index & (CAPACITY - 1));
     }
 }

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
  * The entries of the log as bytes in RocksDB, in the layout of the engine's own {@link
  * RocksDBLogStorage}.
  *
- * <p>Every write, also a truncation, is on disk before the next one begins. {@link WalCheck} relies
- * on that: if another record follows, the disk had this one. The engine's class truncates in the
- * background and without an fsync.
+ * <p>Every write, including a truncation, is on disk before the next one begins. {@link WalCheck}
+ * relies on that: a record that is followed by another must have been synced. The engine's class
+ * truncates in the background and without an fsync.
  *
  * <p>One thread writes, any thread reads.
  */
@@ -39,7 +39,7 @@ final class RocksLog implements AutoCloseable {
     private static final byte[] CONFIGURATIONS = bytes("Configuration");
     private static final byte[] FIRST_INDEX = bytes("meta/firstLogIndex");
 
-    private final ReadWriteLock closing = new ReentrantReadWriteLock();
+    private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
     private final DBOptions options;
     private final ColumnFamilyOptions familyOptions;
     private final WriteOptions synced = new WriteOptions().setSync(true);
@@ -108,7 +108,7 @@ final class RocksLog implements AutoCloseable {
         }
         try (RocksIterator found = db.newIterator(entries, ordered)) {
             found.seekToFirst();
-            return isThere(found) ? index(found) : 1;
+            return hasEntry(found) ? index(found) : 1;
         }
     }
 
@@ -124,13 +124,16 @@ final class RocksLog implements AutoCloseable {
                     try (RocksIterator found = db.newIterator(entries, ordered)) {
                         found.seekToLast();
                         // An earlier version may have stopped before it deleted truncated entries.
-                        return isThere(found) && index(found) >= first ? index(found) : 0L;
+                        return hasEntry(found) && index(found) >= first ? index(found) : 0L;
                     }
                 });
     }
 
-    /** An entry that cannot be read must not look like the end of the log. */
-    private static boolean isThere(RocksIterator found) throws RocksDBException {
+    /**
+     * Whether the iterator is at an entry. Throws on a read error, which must not look like the end
+     * of the log.
+     */
+    private static boolean hasEntry(RocksIterator found) throws RocksDBException {
         found.status();
         return found.isValid();
     }
@@ -147,7 +150,7 @@ final class RocksLog implements AutoCloseable {
     /** Passes the configuration entries to the consumer, in order. */
     void configurations(Consumer<byte[]> each) throws RocksDBException {
         try (RocksIterator found = db.newIterator(configurations, ordered)) {
-            for (found.seek(key(first)); isThere(found); found.next()) {
+            for (found.seek(key(first)); hasEntry(found); found.next()) {
                 if (found.key().length == Long.BYTES) {
                     each.accept(found.value());
                 }
@@ -196,7 +199,7 @@ final class RocksLog implements AutoCloseable {
     }
 
     /** Deletes the entries before that index. */
-    void cutBefore(long index) throws RocksDBException {
+    void truncateBefore(long index) throws RocksDBException {
         beginAt(index, index);
     }
 
@@ -215,7 +218,7 @@ final class RocksLog implements AutoCloseable {
     }
 
     /** Deletes the entries after that index. */
-    void cutAfter(long index) throws RocksDBException {
+    void truncateAfter(long index) throws RocksDBException {
         try (Batch batch = batch()) {
             batch.delete(index + 1, Math.max(index, last()) + 1);
             write(batch);
@@ -235,26 +238,26 @@ final class RocksLog implements AutoCloseable {
                 });
     }
 
-    private interface Use<T, E extends Exception> {
+    private interface Operation<T, E extends Exception> {
         T of() throws E;
     }
 
     /** Keeps RocksDB open during the call: using it after it is closed would crash the process. */
-    private <T, E extends Exception> T whileOpen(Use<T, E> use) throws E {
-        closing.readLock().lock();
+    private <T, E extends Exception> T whileOpen(Operation<T, E> operation) throws E {
+        closeLock.readLock().lock();
         try {
             if (isClosed) {
                 throw new IllegalStateException("the log is closed");
             }
-            return use.of();
+            return operation.of();
         } finally {
-            closing.readLock().unlock();
+            closeLock.readLock().unlock();
         }
     }
 
     @Override
     public void close() {
-        closing.writeLock().lock();
+        closeLock.writeLock().lock();
         try {
             if (!isClosed) {
                 isClosed = true;
@@ -267,7 +270,7 @@ final class RocksLog implements AutoCloseable {
                 options.close();
             }
         } finally {
-            closing.writeLock().unlock();
+            closeLock.writeLock().unlock();
         }
     }
 

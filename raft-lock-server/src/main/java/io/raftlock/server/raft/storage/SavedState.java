@@ -31,9 +31,9 @@ import java.util.stream.Stream;
 /**
  * The state that a node has on its disk: its last snapshot and the log after it.
  *
- * @param state after the last entry that could be read, whether that was committed or not
- * @param lastIndex of the last entry in the log, or of the snapshot if no entry follows it
- * @param lastTerm of the same
+ * @param state the state after the last readable entry, committed or not
+ * @param lastIndex the index of the last log entry, or of the snapshot if no entry follows it
+ * @param lastTerm the term at {@code lastIndex}
  * @param lastWritten when the node last wrote to its disk
  * @param damage what could not be read, for the operator
  */
@@ -47,8 +47,8 @@ public record SavedState(
     /**
      * Reads the data directory without changing it.
      *
-     * @param scratch a directory for a copy of the log, on the same disk and not there yet: RocksDB
-     *     writes to a log that it opens
+     * @param scratch a directory to create on the same disk for a copy of the log, since RocksDB
+     *     writes to any log that it opens
      */
     static SavedState read(Path root, Path scratch) throws IOException {
         Instant written = lastWritten(root);
@@ -113,7 +113,7 @@ public record SavedState(
         }
     }
 
-    /** Returns 0 if that is not readable. */
+    /** Returns the snapshot's last included term, or 0 if its metadata is unreadable. */
     private static long termOf(Path snapshot) throws IOException {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         boolean isRead = table.loadFromFile(snapshot.resolve(JRAFT_SNAPSHOT_META_FILE).toString());
@@ -127,24 +127,24 @@ public record SavedState(
                 : 0;
     }
 
-    /** Tables are never changed, so links to them will do. */
+    /** Copies the log. SST files are immutable, so they are hard-linked where possible. */
     private static void copyLog(Path log, Path to) throws IOException {
         Files.createDirectories(to);
         try (Stream<Path> files = Files.list(log)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = to.resolve(String.valueOf(file.getFileName()));
-                if (!file.toString().endsWith(".sst") || !isLinked(copy, file)) {
+                if (!file.toString().endsWith(".sst") || !tryLink(copy, file)) {
                     Files.copy(file, copy);
                 }
             }
         }
     }
 
-    private static boolean isLinked(Path link, Path file) {
+    private static boolean tryLink(Path link, Path file) {
         try {
             Files.createLink(link, file);
             return true;
-        } catch (IOException | UnsupportedOperationException noLinksHere) {
+        } catch (IOException | UnsupportedOperationException unsupported) {
             return false;
         }
     }

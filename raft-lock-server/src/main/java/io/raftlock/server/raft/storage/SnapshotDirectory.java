@@ -17,8 +17,8 @@ import java.nio.file.Path;
 /**
  * A snapshot in the engine's layout, written while the engine is not running.
  *
- * @param index of the last entry that the snapshot replaces
- * @param term of that entry
+ * @param index the snapshot's last included index
+ * @param term the snapshot's last included term
  * @param voter the only member of the cluster
  */
 record SnapshotDirectory(Snapshot state, long index, long term, Member voter) {

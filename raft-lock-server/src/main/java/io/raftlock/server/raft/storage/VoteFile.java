@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A node's vote on disk, in two copies. While it is saved, the cluster has no leader, so it is
- * overwritten in place, which takes one disk request per copy. To write a new file and give it the
- * old one's name, as the engine itself does, takes 3 to 4 ms, and twice that for a node that votes.
+ * Stores a node's vote on disk, in two copies. Elections wait for each save, so the file is
+ * overwritten in place, with one disk request per copy. Writing and renaming a new file, as the
+ * engine does, takes 3 to 4 ms, and twice that for a node that grants a vote.
  *
  * <p>The second copy is written when the first is on disk, and a vote counts when both are. So if
  * one copy is damaged, by a torn write or by the disk, the other has the last vote that counts, or
@@ -36,7 +36,10 @@ final class VoteFile implements Closeable {
             this.what = what;
         }
 
-        /** Returns what is wrong with the vote, without the subject of the sentence. */
+        /**
+         * Returns the problem as a phrase that follows "the vote", such as "is damaged in both
+         * copies".
+         */
         String what() {
             return what;
         }
@@ -73,7 +76,7 @@ final class VoteFile implements Closeable {
         last = newer(first, second);
     }
 
-    /** Creates the whole file with this vote or nothing, even if the machine crashes. */
+    /** Atomically and durably creates the file with the given vote. */
     static void create(Path file, Vote vote) throws IOException {
         ByteBuffer content = ByteBuffer.allocate(COPIES * COPY_BYTES);
         for (int copy = 0; copy < COPIES; copy++) {
@@ -111,9 +114,10 @@ final class VoteFile implements Closeable {
     }
 
     /**
-     * Returns when the vote is on disk.
+     * Saves the vote durably.
      *
-     * @throws IOException if it may not be; then the file has this vote or the one before
+     * @throws IOException if writing fails, in which case the file holds either this vote or the
+     *     previous one
      */
     void save(Vote vote) throws IOException {
         last = new Copy(last.save() + 1, vote);
@@ -128,7 +132,7 @@ final class VoteFile implements Closeable {
         file.close();
     }
 
-    /** Returns null if the copy is damaged, which most disks report as an error. */
+    /** Reads one copy. Returns null if it is damaged, which most disks report as an I/O error. */
     private @Nullable Copy read(int copy) {
         byte[] bytes = new byte[COPY_BYTES];
         try {

@@ -45,7 +45,7 @@ public final class VoteStorage implements RaftMetaStorage {
     private final Path path;
 
     /** The engine's own file, which earlier versions used. */
-    private final Path earlier;
+    private final Path legacyFile;
 
     private final BooleanSupplier hasRun;
     private final Failures failures;
@@ -56,7 +56,7 @@ public final class VoteStorage implements RaftMetaStorage {
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
 
-    /** Is called before and after each save, with the node's write lock held. */
+    /** Called before and after each save, with the node's write lock held. */
     public interface Listener {
         default void saving(long term) {}
 
@@ -73,7 +73,7 @@ public final class VoteStorage implements RaftMetaStorage {
             Path directory, BooleanSupplier hasRun, Failures failures, Listener listener) {
         this.listener = listener;
         this.path = directory.resolve(FILE);
-        this.earlier = directory.resolve("raft_meta");
+        this.legacyFile = directory.resolve("raft_meta");
         this.hasRun = hasRun;
         this.failures = failures;
     }
@@ -95,7 +95,7 @@ public final class VoteStorage implements RaftMetaStorage {
         if (!Files.exists(path)) {
             VoteFile.create(path, firstVote());
         }
-        DurableFile.delete(earlier);
+        DurableFile.delete(legacyFile);
         VoteFile opened = VoteFile.open(path);
         file = opened;
         Vote vote = opened.vote();
@@ -109,14 +109,14 @@ public final class VoteStorage implements RaftMetaStorage {
                             + " used and replaces it",
                     path);
         }
-        // This repairs a damaged copy. It also shows now whether the vote can be saved, and loads
-        // the classes for that, instead of when a candidate waits for this node's vote.
+        // Saving repairs a damaged copy. It also tests the write path and loads its classes now,
+        // rather than while a candidate waits for this node's vote.
         opened.save(vote);
     }
 
     private Vote firstVote() throws IOException {
-        if (Files.exists(earlier)) {
-            StablePBMeta meta = new ProtoBufFile(earlier.toString()).load();
+        if (Files.exists(legacyFile)) {
+            StablePBMeta meta = new ProtoBufFile(legacyFile.toString()).load();
             return new Vote(meta.getTerm(), meta.getVotedfor());
         }
         if (hasRun.getAsBoolean()) {
@@ -180,7 +180,7 @@ public final class VoteStorage implements RaftMetaStorage {
         }
     }
 
-    /** The engine stops then, without giving the reason. */
+    /** Stops the engine, first recording the reason, which the engine omits. */
     private void report(IOException failure) {
         String what =
                 "the node's vote in %s cannot be written %s"

@@ -18,22 +18,22 @@ import java.util.zip.CRC32C;
 
 /**
  * Checks that RocksDB's write-ahead log still has everything that was ever synced to it. RocksDB
- * itself takes some damage for the end of the log and drops what follows; over other damage it
- * loops for ever.
+ * itself mistakes some damage for the end of the log and drops what follows; on other damage it
+ * loops forever.
  *
- * <p>Only a torn last write is no damage: its record is incomplete, and nothing follows it. If
- * another record follows, the first one had been synced, and its entries may have been
- * acknowledged. The one exception comes from earlier versions, see {@link #isUnsyncedCut}.
+ * <p>The only tolerated defect is a torn last write: its record is incomplete, and nothing follows
+ * it. If another record follows, the first one had been synced, and its entries may have been
+ * acknowledged. The one exception comes from earlier versions, see {@link #isUnsyncedTruncation}.
  *
  * <p>A write is torn if the file ends within it, or if one of its sectors is still zero: it
- * overwrote zeros (see {@link WalRoom}), and a disk writes whole sectors. The log of etcd uses the
- * same rule. RocksDB does not know it, so a torn write is cut off before RocksDB opens the log.
+ * overwrote zeros (see {@link WalRoom}), and a disk writes whole sectors. The same rule is used by
+ * etcd, but not by RocksDB, so a torn write is truncated before RocksDB opens the log.
  */
 final class WalCheck {
-    private static final String ENDING = ".log";
+    private static final String SUFFIX = ".log";
 
-    // Records are stored in blocks and never cross the border of a block: masked CRC32C of type and
-    // payload (4 bytes), length of the payload (2), type (1), payload.
+    // Records are stored in blocks and never cross a block boundary. Layout: masked CRC32C of type
+    // and payload (4 bytes), length of the payload (2), type (1), payload.
     static final int BLOCK = 32 * 1024;
     static final int HEADER = 7;
     private static final int LENGTH_AT = 4;
@@ -43,37 +43,37 @@ final class WalCheck {
 
     private static final int SECTOR = 512;
 
-    // A record, or its first, middle and last pieces if it would cross a border.
+    // Record types: a full record, or the first, middle or last fragment of one that spans blocks.
     private static final int FULL = 1;
     private static final int FIRST = 2;
     private static final int MIDDLE = 3;
     private static final int LAST = 4;
 
-    // What a record holds: sequence and count of the writes in it, then each with its kind, the
-    // column family unless it is the first, and the keys with their lengths.
-    private static final int WRITE = Long.BYTES + Integer.BYTES;
-    private static final int DELETED_RANGE = WRITE + 1 + 2 * (1 + Long.BYTES);
-    private static final int DELETED_RANGE_OF_FAMILY = DELETED_RANGE + 1;
-    private static final int OF_DELETED_RANGE_OF_FAMILY = 0x0e;
+    // A record's payload is a write batch: a sequence number and a count, then for each write its
+    // type, its column family (unless it is the default) and its length-prefixed keys.
+    private static final int BATCH_HEADER_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int DELETE_RANGE_BYTES = BATCH_HEADER_BYTES + 1 + 2 * (1 + Long.BYTES);
+    private static final int FAMILY_DELETE_RANGE_BYTES = DELETE_RANGE_BYTES + 1;
+    private static final int FAMILY_DELETE_RANGE_TYPE = 0x0e;
 
     private final ByteBuffer bytes;
 
-    /** The end of the last complete record, with all its pieces. */
+    /** The end of the last complete record, with all its fragments. */
     private int endOfRecords;
 
-    /** The start of the first incomplete piece. */
+    /** The start of the first incomplete fragment. */
     private final int endOfIntact;
 
-    /** Only zeros follow from here. */
+    /** The offset at which the trailing zeros begin. */
     private final int endOfContent;
 
     private WalCheck(ByteBuffer bytes) {
         this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
         endOfIntact = readRecords();
-        endOfContent = readZeros();
+        endOfContent = findTrailingZeros();
     }
 
-    /** Returns where the last file of a log is damaged, if it is. */
+    /** Returns the offset of the damage, if any, treating the bytes as the last file of a log. */
     static OptionalLong damageIn(byte[] file) {
         return new WalCheck(ByteBuffer.wrap(file)).damage(false);
     }
@@ -130,7 +130,7 @@ final class WalCheck {
         }
         try (Stream<Path> files = Files.list(directory)) {
             // The names are increasing numbers of six digits or more.
-            return files.filter(file -> file.toString().endsWith(ENDING))
+            return files.filter(file -> file.toString().endsWith(SUFFIX))
                     .sorted(
                             Comparator.comparingInt((Path file) -> file.toString().length())
                                     .thenComparing(Comparator.naturalOrder()))
@@ -149,19 +149,21 @@ final class WalCheck {
     }
 
     /**
+     * Returns the offset of the damage in this file, if any.
+     *
      * @param isFollowed whether a later file has records, so that this one cannot end with a torn
      *     write
      */
     private OptionalLong damage(boolean isFollowed) {
-        boolean isDamage =
+        boolean isDamaged =
                 isIncomplete()
                         && (isFollowed
                                 || (endOfContent > endOfIntact
                                         && ((isFollowedByRecord(endOfIntact)
-                                                        && !isUnsyncedCut(endOfIntact))
-                                                || isWholeButForItsHeader(endOfIntact)
+                                                        && !isUnsyncedTruncation(endOfIntact))
+                                                || isIntactExceptHeader(endOfIntact)
                                                 || !isTorn(endOfIntact))));
-        return isDamage ? OptionalLong.of(endOfIntact) : OptionalLong.empty();
+        return isDamaged ? OptionalLong.of(endOfIntact) : OptionalLong.empty();
     }
 
     private boolean isIncomplete() {
@@ -169,11 +171,11 @@ final class WalCheck {
     }
 
     /**
-     * Whether the file ends within the piece that begins here, or one of its sectors was not
+     * Whether the file ends within the fragment that begins here, or one of its sectors was not
      * written.
      */
     private boolean isTorn(int at) {
-        int end = endOfPiece(at);
+        int end = endOfFragment(at);
         if (end > bytes.limit()) {
             return true;
         }
@@ -185,14 +187,17 @@ final class WalCheck {
         return false;
     }
 
-    /** Returns where the piece ends by its header, if the header itself was written. */
-    private int endOfPiece(int at) {
+    /**
+     * Returns the end of the fragment according to its header, or the end of the content if the
+     * header is invalid.
+     */
+    private int endOfFragment(int at) {
         if (bytes.limit() - at < HEADER) {
             return at + HEADER;
         }
-        boolean isPossible =
+        boolean isHeaderValid =
                 bytes.get(at + TYPE_AT) != 0 && lengthAt(at) <= leftInBlock(at) - HEADER;
-        return isPossible ? at + HEADER + lengthAt(at) : endOfContent;
+        return isHeaderValid ? at + HEADER + lengthAt(at) : endOfContent;
     }
 
     private boolean isZero(int from, int to) {
@@ -206,18 +211,18 @@ final class WalCheck {
 
     private int readRecords() {
         int at = 0;
-        while (isWhole(at)) {
+        while (isIntact(at)) {
             int type = bytes.get(at + TYPE_AT);
             int end = at + HEADER + lengthAt(at);
             if (type != FIRST && type != MIDDLE) {
                 endOfRecords = end;
             }
-            at = skipBorder(end);
+            at = skipTrailer(end);
         }
         return Math.min(at, bytes.limit());
     }
 
-    private int readZeros() {
+    private int findTrailingZeros() {
         int end = bytes.limit();
         while (end > 0 && bytes.get(end - 1) == 0) {
             end--;
@@ -225,8 +230,8 @@ final class WalCheck {
         return end;
     }
 
-    /** The last bytes of a block are not used if no header fits. */
-    private static int skipBorder(int at) {
+    /** Skips the rest of a block if it is too short for a header. */
+    private static int skipTrailer(int at) {
         return leftInBlock(at) < HEADER ? at + leftInBlock(at) : at;
     }
 
@@ -234,7 +239,7 @@ final class WalCheck {
         return BLOCK - at % BLOCK;
     }
 
-    private int room(int at) {
+    private int maxPayloadAt(int at) {
         return Math.min(leftInBlock(at), bytes.limit() - at) - HEADER;
     }
 
@@ -246,8 +251,8 @@ final class WalCheck {
         return Integer.rotateLeft(bytes.getInt(at) - CRC_MASK, CRC_ROTATION);
     }
 
-    private boolean isWhole(int at) {
-        if (room(at) < 0 || lengthAt(at) > room(at)) {
+    private boolean isIntact(int at) {
+        if (maxPayloadAt(at) < 0 || lengthAt(at) > maxPayloadAt(at)) {
             return false;
         }
         CRC32C crc = new CRC32C();
@@ -259,11 +264,11 @@ final class WalCheck {
      * Whether the content matches the checksum for another length or type: then only the header is
      * damaged, and the write is not torn.
      */
-    private boolean isWholeButForItsHeader(int at) {
-        for (int type = FULL; type <= LAST && room(at) >= 0; type++) {
+    private boolean isIntactExceptHeader(int at) {
+        for (int type = FULL; type <= LAST && maxPayloadAt(at) >= 0; type++) {
             CRC32C crc = new CRC32C();
             crc.update(type);
-            for (int length = 0; length < room(at); length++) {
+            for (int length = 0; length < maxPayloadAt(at); length++) {
                 crc.update(bytes.get(at + HEADER + length));
                 if ((int) crc.getValue() == crcAt(at)) {
                     return true;
@@ -278,31 +283,31 @@ final class WalCheck {
      * a snapshot had replaced, and only the second one is on disk: they were written without an
      * fsync. Nothing else can be missing, as the gap is shorter than any entry.
      */
-    private boolean isUnsyncedCut(int missing) {
-        int second = endOfRecord(missing, DELETED_RANGE);
-        return isWhole(second)
+    private boolean isUnsyncedTruncation(int missing) {
+        int second = endOfRecord(missing, DELETE_RANGE_BYTES);
+        return isIntact(second)
                 && bytes.get(second + TYPE_AT) == FULL
-                && lengthAt(second) == DELETED_RANGE_OF_FAMILY
-                && bytes.get(second + HEADER + WRITE) == OF_DELETED_RANGE_OF_FAMILY
+                && lengthAt(second) == FAMILY_DELETE_RANGE_BYTES
+                && bytes.get(second + HEADER + BATCH_HEADER_BYTES) == FAMILY_DELETE_RANGE_TYPE
                 && second + HEADER + lengthAt(second) >= endOfContent;
     }
 
-    /** Returns where the record after one of that length begins, which starts at {@code start}. */
+    /** Returns the offset of the next record, given a record's start and payload length. */
     private static int endOfRecord(int start, int length) {
-        int at = skipBorder(start);
+        int at = skipTrailer(start);
         int left = length;
         while (left > leftInBlock(at) - HEADER) {
             left -= leftInBlock(at) - HEADER;
             at += leftInBlock(at);
         }
-        return skipBorder(at + HEADER + left);
+        return skipTrailer(at + HEADER + left);
     }
 
     private boolean isFollowedByRecord(int damage) {
         for (int at = damage + 1; at + HEADER <= bytes.limit(); at++) {
             int type = bytes.get(at + TYPE_AT);
-            // Other pieces may belong to the torn write itself.
-            if ((type == FULL || type == FIRST) && lengthAt(at) > 0 && isWhole(at)) {
+            // Other fragments may belong to the torn write itself.
+            if ((type == FULL || type == FIRST) && lengthAt(at) > 0 && isIntact(at)) {
                 return true;
             }
         }

@@ -15,15 +15,15 @@ import java.util.List;
 /**
  * Preallocates space in RocksDB's write-ahead log: it appends zeros, which RocksDB overwrites. The
  * fsync of a file that has grown must also write its new length, one of three disk requests; with
- * preallocated space, the file grows only once in very many fsyncs. The log of etcd is filled with
- * zeros in the same way.
+ * preallocated space, the file grows only once in very many fsyncs. The same technique is used by
+ * etcd.
  *
  * <p>RocksDB could reuse old log files instead. But then, if the last record were damaged, the
- * older record beneath it could be taken for it.
+ * older record beneath it could be mistaken for it.
  *
- * <p>This never overwrites a write of RocksDB, whichever thread runs it: the zeros go to the
- * current end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond
- * the end. Readers take zeros for the end of the log; {@link WalCheck} handles torn writes there.
+ * <p>This never overwrites RocksDB's data, whichever thread runs it: the zeros go to the current
+ * end of the file (O_APPEND), and RocksDB writes at its own position, which is never beyond the
+ * end. Readers treat zeros as the end of the log; {@link WalCheck} handles torn writes there.
  *
  * <p>The space left is counted, not looked up: asking the kernel for the length of a file makes it
  * give the file a new timestamp at the next write (multigrain timestamps), which must be written
@@ -33,32 +33,32 @@ final class WalRoom implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalRoom.class);
 
     /**
-     * Zeros written at a time. They are extra work for the disk, and delay one fsync the longer the
-     * more they are.
+     * The number of zeros appended at a time. They are extra work for the disk, and a larger chunk
+     * delays the next fsync more.
      */
-    private static final int ROOM_BYTES = 256 * 1024;
+    private static final int CHUNK_BYTES = 256 * 1024;
 
     /** Reserve for writes that are not counted, such as truncations. */
-    private static final int LEAST_ROOM_BYTES = 32 * 1024;
+    private static final int MIN_REMAINING_BYTES = 32 * 1024;
 
     private static final ByteBuffer ZEROS =
-            ByteBuffer.allocateDirect(ROOM_BYTES).asReadOnlyBuffer();
+            ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
-    // What RocksDB adds at most to a write and to an entry, besides the headers of the pieces.
-    private static final int WRITE_BYTES = 12;
-    private static final int ENTRY_BYTES = 1 + 1 + 8 + 5;
+    // RocksDB's maximum overhead per write and per entry, excluding fragment headers.
+    private static final int WRITE_OVERHEAD_BYTES = 12;
+    private static final int ENTRY_OVERHEAD_BYTES = 1 + 1 + 8 + 5;
 
     /**
      * Number of writes after which to look for a new file, even if the current one has space left.
      */
-    private static final int LOOK_EVERY_WRITES = 256;
+    private static final int WRITES_PER_FILE_CHECK = 256;
 
     private final Path directory;
     private long writes;
-    private long bytesOfWrite;
-    private long leftBytes;
+    private long pendingBytes;
+    private long remainingBytes;
     private @Nullable Path file;
-    private @Nullable FileChannel end;
+    private @Nullable FileChannel appender;
 
     WalRoom(Path directory) {
         this.directory = directory;
@@ -66,19 +66,19 @@ final class WalRoom implements AutoCloseable {
 
     /** Counts an entry of that many bytes for the next write. */
     synchronized void count(int entryBytes) {
-        bytesOfWrite += ENTRY_BYTES + entryBytes;
+        pendingBytes += ENTRY_OVERHEAD_BYTES + entryBytes;
     }
 
     /**
      * Appends zeros if the space is used up. Called after each write. If it fails, nothing is lost
      * but speed, as the file then grows with each write.
      */
-    synchronized void keep() {
-        long pieces = 2 + bytesOfWrite / WalCheck.BLOCK;
-        leftBytes -= WRITE_BYTES + bytesOfWrite + pieces * WalCheck.HEADER;
-        bytesOfWrite = 0;
+    synchronized void replenish() {
+        long fragments = 2 + pendingBytes / WalCheck.BLOCK;
+        remainingBytes -= WRITE_OVERHEAD_BYTES + pendingBytes + fragments * WalCheck.HEADER;
+        pendingBytes = 0;
         try {
-            if (writes++ % LOOK_EVERY_WRITES == 0 || leftBytes < LEAST_ROOM_BYTES) {
+            if (writes++ % WRITES_PER_FILE_CHECK == 0 || remainingBytes < MIN_REMAINING_BYTES) {
                 findFile();
                 reserve();
             }
@@ -86,7 +86,7 @@ final class WalRoom implements AutoCloseable {
             LOG.debug("No space preallocated for the log in {}", directory, failed);
             close();
             // Do not retry at the next write, as the disk may be full.
-            leftBytes = ROOM_BYTES;
+            remainingBytes = CHUNK_BYTES;
         }
     }
 
@@ -95,25 +95,25 @@ final class WalRoom implements AutoCloseable {
         Path newest = files.isEmpty() ? null : files.get(files.size() - 1);
         if (newest != null && !newest.equals(file)) {
             close();
-            end = FileChannel.open(newest, StandardOpenOption.APPEND);
+            appender = FileChannel.open(newest, StandardOpenOption.APPEND);
             file = newest;
         }
     }
 
     private void reserve() throws IOException {
-        if (end != null && leftBytes < LEAST_ROOM_BYTES) {
-            leftBytes = Math.max(0, leftBytes) + ROOM_BYTES;
-            end.write(ZEROS.duplicate());
+        if (appender != null && remainingBytes < MIN_REMAINING_BYTES) {
+            remainingBytes = Math.max(0, remainingBytes) + CHUNK_BYTES;
+            appender.write(ZEROS.duplicate());
         }
     }
 
     /** Closes the file; the next write finds the new one. */
     @Override
     public synchronized void close() {
-        FileChannel open = end;
+        FileChannel open = appender;
         file = null;
-        end = null;
-        leftBytes = 0;
+        appender = null;
+        remainingBytes = 0;
         try {
             if (open != null) {
                 open.close();

@@ -1,4 +1,4 @@
-/** What a node has on disk: its log, vote and snapshots. */
+/** A node's persistent state: its log, vote and snapshots. */
 @NullMarked
 package io.raftlock.server.raft.storage;
 

@@ -51,7 +51,7 @@ class WalRoomTest {
         for (long index = from; index <= to; index++) {
             assertThat(storage.appendEntries(List.of(entry(index, bytes)))).isEqualTo(1);
             room.count(bytes + ENVELOPE_BYTES);
-            room.keep();
+            room.replenish();
         }
     }
 
@@ -154,9 +154,9 @@ class WalRoomTest {
     @Test
     void withoutAFileNothingHappens() throws IOException {
         try (WalRoom room = new WalRoom(root.resolve("none"))) {
-            room.keep();
+            room.replenish();
             Files.createDirectory(root.resolve("none"));
-            room.keep();
+            room.replenish();
             assertThat(root.resolve("none")).isEmptyDirectory();
         }
     }
