@@ -20,9 +20,9 @@ import java.util.function.Supplier;
  *
  * <p>A node that was rebuilt from a snapshot has no log before it, but a leader that knew the node
  * earlier continues from its old position. The engine has no entry there to compare with, so the
- * leader steps back one entry at a time, and starts again after as many as fit into one request:
- * for ever, if the snapshot covers more. But all that a snapshot covers was committed, so every
- * leader has the same entries, and both logs agree at its last one.
+ * leader steps back one entry at a time, and starts over after one request's worth of entries. If
+ * the snapshot covers more than that, this never ends. Skipping is safe because everything in a
+ * snapshot is committed, so every leader has the same entries, and both logs agree at its last one.
  *
  * @param snapshot returns the last entry of the snapshot that was loaded last, or 0
  * @param isLogIntact returns false if the request shows that this node has lost entries
@@ -65,9 +65,10 @@ record AppendProcessor(
     }
 
     /**
-     * While it sends a snapshot, the leader's heartbeats have index 0, which every log accepts.
-     * This node's log may no longer reach back to the snapshot that it loaded, and a refusal during
-     * a transfer can end the leader's heartbeats to it for the rest of the term.
+     * Whether this is a heartbeat with index 0, which the leader sends during a snapshot transfer
+     * and every log accepts. It must pass unchanged: this node's log may no longer reach back to
+     * the snapshot that it loaded, and a refusal during a transfer can end the leader's heartbeats
+     * to it for the rest of the term.
      */
     private static boolean hasNoPosition(AppendEntriesRequest request) {
         return request.getPrevLogIndex() == 0 && Heartbeats.isHeartbeat(request);

@@ -23,8 +23,8 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            // Not the channel itself: the first text of one takes 30 ms, on the thread that has to
-            // notice a leader's crash.
+            // Log only the address: the first Channel.toString() takes 30 ms, on the thread that
+            // must detect a leader's crash.
             LOG.info(
                     "Raft connection with {} lost: {}",
                     ctx.channel().remoteAddress(),

@@ -44,7 +44,10 @@ public final class CrashDetector implements AutoCloseable {
     /** The nodes that have a connection or are being probed. */
     private final Map<PeerId, Watch> watches = new HashMap<>();
 
-    /** A node from its first connection until the last one has closed and the probes are over. */
+    /**
+     * Tracks a node from its first connection until the last one has closed and the probes are
+     * over.
+     */
     private static final class Watch {
         private int connections;
     }
@@ -70,12 +73,12 @@ public final class CrashDetector implements AutoCloseable {
                                 });
     }
 
-    /** Must be called for the first append request on each connection. Any thread. */
+    /** Must be called for the first append request on each connection, from any thread. */
     void watch(String sender, Channel connection) {
         PeerId leader = new PeerId();
         if (leader.parse(sender)) {
-            after(0, () -> opened(leader));
-            connection.closeFuture().addListener(done -> after(0, () -> closed(leader)));
+            schedule(0, () -> opened(leader));
+            connection.closeFuture().addListener(done -> schedule(0, () -> closed(leader)));
         }
     }
 
@@ -95,11 +98,11 @@ public final class CrashDetector implements AutoCloseable {
         }
     }
 
-    private void probe(PeerId leader, Watch watch, int number) {
+    private void probe(PeerId leader, Watch watch, int attempt) {
         if (watches.get(leader) != watch) {
             return;
         }
-        if (number > MAX_PROBES || !new Link(self, leader.getEndpoint(), faults).isOpen()) {
+        if (attempt > MAX_PROBES || !new Link(self, leader.getEndpoint(), faults).isOpen()) {
             watches.remove(leader);
             return;
         }
@@ -108,8 +111,8 @@ public final class CrashDetector implements AutoCloseable {
                 done -> {
                     Sockets.close(connect.channel());
                     if (!isRefusal(done.cause())) {
-                        long pauseMillis = FIRST_PAUSE_MILLIS << (number - 1);
-                        after(pauseMillis, () -> probe(leader, watch, number + 1));
+                        long pauseMillis = FIRST_PAUSE_MILLIS << (attempt - 1);
+                        schedule(pauseMillis, () -> probe(leader, watch, attempt + 1));
                     } else if (watches.remove(leader, watch)) {
                         onCrash.accept(leader);
                     }
@@ -117,8 +120,9 @@ public final class CrashDetector implements AutoCloseable {
     }
 
     /**
-     * Goes by the type, as the message depends on the locale. The system's own connect timeout has
-     * the same type, but is far longer than that of a probe.
+     * Whether the connection was refused. Checks the exception type, as the message depends on the
+     * locale. The operating system's connect timeout has the same type, but a probe times out long
+     * before it.
      */
     static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
@@ -129,7 +133,7 @@ public final class CrashDetector implements AutoCloseable {
         Future<?> unused = Sockets.stop(loop.parent());
     }
 
-    private void after(long millis, Runnable step) {
+    private void schedule(long millis, Runnable step) {
         try {
             if (millis == 0) {
                 loop.execute(step);

@@ -3,11 +3,10 @@ package io.raftlock.server.raft.transport;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that a connection to a peer has failed, by the time for which all calls on it have been
- * unanswered. TCP itself retransmits lost packets at growing intervals: if a link was interrupted
- * for a minute, it could take another minute to recover, while a new connection works at once. The
- * timeout doubles with each connection that fails, so a peer that is stalled is rarely reconnected
- * to. For use by any thread.
+ * Detects a failed peer connection by how long all its calls have gone unanswered. TCP itself
+ * retransmits lost packets at growing intervals: if a link was interrupted for a minute, it could
+ * take another minute to recover, while a new connection works at once. The timeout doubles with
+ * each connection that fails, so a peer that is stalled is rarely reconnected to. Thread-safe.
  */
 final class FailureDetector {
     static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -25,7 +24,7 @@ final class FailureDetector {
         }
     }
 
-    /** Must be called when any answer arrives. */
+    /** Must be called when any response arrives. */
     synchronized void answered() {
         isAwaitingAnswer = false;
         timeoutNanos = MIN_TIMEOUT_NANOS;

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 
-/** Answers who this node is and which formats it reads. Never blocks. */
+/** Responds with this node's introduction and supported log format. Never blocks. */
 record FormatProcessor(PeerFormats formats, Introductions introductions)
         implements RpcProcessor<Message> {
 

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 
 /**
  * One message on the wire: u32 length of what follows, u64 call id, u8 direction, u16 message code,
- * protobuf body, u32 CRC32C of all of that except the length. An answer carries the call id of its
+ * protobuf body, u32 CRC32C of all of that except the length. A response carries the call id of its
  * request.
  *
  * <p>TCP's own checksum has only 16 bits, and errors that it misses would end up in the followers'
@@ -29,10 +29,10 @@ record Frame(long callId, RaftMessage type, Message body) {
     static final long STILL_RECEIVING = -1;
 
     /**
-     * The longest frame, after its length field. An append request of any version has up to 512 KiB
-     * of entries (RaftOptions.maxBodySize) plus the entry that exceeds it, a piece of a file 128
-     * KiB. This leaves room for an entry ten times as long as any that is written, and limits the
-     * memory that one connection can take.
+     * The maximum frame size, excluding the length field. An append request of any version has up
+     * to 512 KiB of entries (RaftOptions.maxBodySize) plus the entry that exceeds it; a snapshot
+     * chunk has up to 128 KiB. This leaves room for an entry ten times as long as any that is
+     * written, and limits the memory that one connection can take.
      */
     static final int MAX_FRAME_BYTES = 8 << 20;
 

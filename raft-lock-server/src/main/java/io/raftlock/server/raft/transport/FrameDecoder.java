@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
-/** Decodes the frames of a connection, all of one direction. */
+/** Decodes a connection's incoming frames, which must be either all requests or all responses. */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     private static final long NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

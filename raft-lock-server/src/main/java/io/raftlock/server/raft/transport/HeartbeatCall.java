@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A heartbeat that is sent again if it is lost with its connection. The engine would wait for the
- * next one, and steps down after four without an answer: resets alone could depose a leader. To the
- * engine, a repeated heartbeat is one that was delayed.
+ * next one, and steps down after four without a response: resets alone could depose a leader. To
+ * the engine, a repeated heartbeat is one that was delayed.
  */
 final class HeartbeatCall implements InvokeCallback {
     static final int MAX_SENDS = 3;

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Keeps the engine from counting a refused heartbeat as an accepted one. For use by any thread.
+ * Keeps the engine from counting a refused heartbeat as an accepted one. Thread-safe.
  *
  * <p>To confirm its leadership, the engine gives all peers the same closure, which stores a
  * response and then, in a separate step, counts whatever is stored. An acceptance that arrives

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.google.protobuf.Message;
 
-/** A request of a peer that awaits its answer, which any thread may send. */
+/** A peer's request that awaits a response, which any thread may send. */
 record InboundCall(InboundConnection connection, long callId) implements RpcContext {
     @Override
     public void sendResponse(Object response) {

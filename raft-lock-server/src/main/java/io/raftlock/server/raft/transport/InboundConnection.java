@@ -25,7 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One connection from a peer. Requests are read on its event loop; any thread sends answers. */
+/** One connection from a peer. Requests are read on its event loop; any thread sends responses. */
 final class InboundConnection extends SimpleChannelInboundHandler<Frame> implements Connection {
     private final Channel channel;
     private final SocketWriter writer;
@@ -45,6 +45,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     private @Nullable String refusal;
 
     /**
+     * Creates the handler for an accepted connection.
+     *
      * @param onLeader called with the sender of the first append request
      */
     InboundConnection(
@@ -76,7 +78,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
             introduced(IntroductionText.of(request.body()));
         } else if (!isIntroduced) {
-            introduced(""); // Its version does not send introductions.
+            introduced(""); // Older versions send no introduction.
         }
         if (refusal != null && request.type() != RaftMessage.FORMAT_REQUEST) {
             call.sendResponse(error(RaftError.EACCES, refusal));
@@ -99,16 +101,20 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
     }
 
     /**
-     * Append requests are handled on the event loop, which saves two changes of threads for each.
-     * They take the node's write lock, so the loop may be blocked for as long as a connect takes.
-     * Nothing that the holder of the lock needs may depend on it: see the package's rules.
+     * Returns the executor for a request. Append requests run on the event loop, which saves two
+     * thread handoffs each. They take the node's write lock, so the loop may be blocked for as long
+     * as a connect takes. Nothing that the holder of the lock needs may depend on the loop: see the
+     * package's threading rules.
      */
     private static Executor executorFor(RaftMessage type, RpcProcessor<Message> processor) {
         Executor given = processor.executor();
         return type == RaftMessage.APPEND_ENTRIES_REQUEST || given == null ? Runnable::run : given;
     }
 
-    /** Refuses a caller that speaks as a node whose host is not in its certificate. */
+    /**
+     * Returns false and closes the connection if the claimed sender's host is not in the caller's
+     * certificate.
+     */
     private boolean isCertified(@Nullable String sender, InboundCall call) {
         if (sender == null || sender.equals(certifiedSender)) {
             return true;
@@ -123,20 +129,26 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         return true;
     }
 
-    /** The engine writes a node as host, port and further numbers, with colons between them. */
+    /**
+     * Extracts the host from a peer id, which is a host, a port and further numbers, separated by
+     * colons.
+     */
     private static String hostOf(String sender) {
         boolean isIpv6 = sender.startsWith("[");
         int end = sender.indexOf(isIpv6 ? ']' : ':');
         return end < 0 ? sender : sender.substring(isIpv6 ? 1 : 0, end);
     }
 
-    /** The next introduction of the same peer can change the result. */
+    /** Accepts or refuses the caller. A later introduction can change the decision. */
     private void introduced(String introduction) {
         isIntroduced = true;
         refusal = introductions.checkCaller(introduction);
     }
 
-    /** The sender cannot see a request advance once it is in the network's buffers. */
+    /**
+     * Tells the sender that its request is still arriving, which it cannot see once the bytes are
+     * in network buffers.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof FrameDecoder.StillReceiving && isIntroduced) {

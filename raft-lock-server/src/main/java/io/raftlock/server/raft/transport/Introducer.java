@@ -24,7 +24,7 @@ public final class Introducer implements AutoCloseable {
     /**
      * Creates an introducer, which must be closed.
      *
-     * @param timeoutMillis for each introduction
+     * @param timeoutMillis the timeout for each introduction
      */
     public Introducer(
             Endpoint self, TransportSecurity security, LinkFaults faults, int timeoutMillis) {
@@ -38,7 +38,7 @@ public final class Introducer implements AutoCloseable {
      * Sends the introduction to another node.
      *
      * @return the other node's introduction, empty if its version sends none; fails if there is no
-     *     answer
+     *     response
      */
     public CompletableFuture<String> introduce(Endpoint peer, String text) {
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -53,14 +53,14 @@ public final class Introducer implements AutoCloseable {
                         Sockets.client()
                                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis),
                         security,
-                        new Once(text, answer),
+                        new SingleExchange(text, answer),
                         () -> {});
         link.connectOr(answer::completeExceptionally);
         return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .whenComplete((introduction, failure) -> close(link));
     }
 
-    /** An event loop that stops closes its connections itself. */
+    /** Closes the link, unless the event loop is shutting down and will close it anyway. */
     private void close(PeerLink link) {
         if (!loops.isShuttingDown()) {
             link.close();
@@ -72,8 +72,9 @@ public final class Introducer implements AutoCloseable {
         Future<?> unused = Sockets.stop(loops);
     }
 
-    /** Completes the future with the first answer. */
-    private record Once(String own, CompletableFuture<String> answer) implements Introductions {
+    /** Completes the future with the first response. */
+    private record SingleExchange(String own, CompletableFuture<String> answer)
+            implements Introductions {
         @Override
         public @Nullable String checkCaller(String introduction) {
             return null;

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * The encoding of introductions. They are a field of the request for a node's format, and of its
- * answer, which every version knows. A version that does not know the field ignores it, and sends
- * none.
+ * Encodes introductions as an extra field of the format request and response, which every version
+ * supports. Older versions ignore the field and do not send it.
  */
 final class IntroductionText {
     private static final int FIELD = 15;
@@ -33,7 +32,7 @@ final class IntroductionText {
         return Int32Value.newBuilder().setValue(format).setUnknownFields(fields).build();
     }
 
-    /** Returns the format above which the peer lets only an operator raise the cluster. */
+    /** Returns the highest log format to which the peer allows an automatic upgrade. */
     static int formatLimitIn(Int32Value answer) {
         List<Long> found = answer.getUnknownFields().getField(FORMAT_LIMIT_FIELD).getVarintList();
         return found.isEmpty()
@@ -41,7 +40,7 @@ final class IntroductionText {
                 : (int) Math.min(answer.getValue(), found.get(0));
     }
 
-    /** Returns the introduction in a request or an answer, or an empty text. */
+    /** Returns the introduction in a request or a response, or an empty string. */
     static String of(Message message) {
         List<ByteString> found =
                 message.getUnknownFields().getField(FIELD).getLengthDelimitedList();
@@ -49,8 +48,8 @@ final class IntroductionText {
     }
 
     /**
-     * Returns why the peer has not listened, or null. That must not pass for an older version's
-     * silence.
+     * Returns why the peer refused the introduction, or null. A refusal must not be mistaken for an
+     * older version that sends no introduction.
      */
     static @Nullable String refusalIn(Message answer) {
         return answer instanceof ErrorResponse error

@@ -3,13 +3,15 @@ package io.raftlock.server.raft.transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Introduces this node to others, and decides whose messages it accepts. For use by any thread.
+ * Introduces this node to others, and decides whose messages it accepts. Thread-safe.
  *
  * <p>An introduction is the first message on each connection between nodes, in both directions. The
  * transport does not know its content.
  */
 public interface Introductions {
-    /** Sends no introductions and accepts all messages, like versions before there were any. */
+    /**
+     * Sends no introductions and accepts all messages, like versions that predate introductions.
+     */
     Introductions NONE =
             new Introductions() {
                 @Override
@@ -32,7 +34,7 @@ public interface Introductions {
     String own();
 
     /**
-     * Checks the introduction of a node that has connected; the answer to it is {@link #own}.
+     * Checks the introduction of a node that has connected; the response to it is {@link #own}.
      *
      * @param introduction empty if its version sends none
      * @return why the requests of this connection are refused, or null if they are accepted
@@ -40,10 +42,10 @@ public interface Introductions {
     @Nullable String checkCaller(String introduction);
 
     /**
-     * Checks the introduction with which a peer answered that this node has connected to.
+     * Checks the introduction that a peer returned on an outbound connection.
      *
-     * @param introduction as above
-     * @return why the peer's answers are ignored, or null if they are accepted
+     * @param introduction empty if its version sends none
+     * @return why the peer's responses are ignored, or null if they are accepted
      */
     @Nullable String checkPeer(String introduction);
 }

@@ -8,8 +8,8 @@ import java.time.Duration;
  * Injects faults into the links between nodes, for tests: it decides for each message whether it is
  * lost or delayed. Called on I/O threads, so it must neither block nor throw.
  *
- * <p>The caller's side decides for both directions: for a request before it is written, for an
- * answer before it is passed on. Only the caller knows both ends, since a socket does not tell
+ * <p>The caller's side decides for both directions: for a request before it is written, for a
+ * response before it is passed on. Only the caller knows both ends, since a socket does not tell
  * which peer has connected. It makes no difference whether a message is lost early or late.
  */
 @FunctionalInterface

@@ -1,6 +1,6 @@
 package io.raftlock.server.raft.transport;
 
-/** Thrown if a peer sends a frame that no node sends. The connection is then closed. */
+/** Thrown if a peer sends an invalid frame. The connection is then closed. */
 final class MalformedFrameException extends Exception {
     MalformedFrameException(String message) {
         super(message);

@@ -60,9 +60,9 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     }
 
     /**
-     * Off, whatever RaftOptions say. With the pipeline, the engine's own threads would have to
-     * handle append requests, and after a connection is reset, a node could be unresponsive for 15
-     * s while those stop.
+     * Returns false, regardless of RaftOptions. With the pipeline, the engine's own threads would
+     * have to handle append requests, and after a connection is reset, a node could be unresponsive
+     * for 15 s while those stop.
      */
     @Override
     public boolean isReplicatorPipelineEnabled() {

@@ -40,13 +40,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A node's calls to its peers. */
+/** Sends a node's Raft requests to its peers. */
 final class NettyRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
 
     /**
-     * Event loops of each kind. Each peer has two for good, and shares them with no other peer
-     * unless the node has more peers than this; see the package's rules.
+     * The number of event loops for calls, and for heartbeats. Each peer is permanently assigned
+     * one of each, and shares them only if there are more peers than loops; see the package's
+     * threading rules.
      */
     private static final int LOOPS = 16;
 
@@ -96,8 +97,8 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Introduces this node again to a peer whose format is unknown or whose answers are ignored, as
-     * either can change.
+     * Introduces this node again to a peer whose format is unknown or whose responses are ignored,
+     * as either can change.
      */
     private void introduceAgain(Endpoint peer) {
         PeerLinks links = links(peer);
@@ -130,8 +131,8 @@ final class NettyRpcClient implements RpcClient {
                     IntroductionText.request(settings.introductions().own()),
                     onAnswer,
                     RECONNECT_MILLIS);
-        } catch (RemotingException notNow) {
-            LOG.debug("This node could not be introduced to {}", peer, notNow);
+        } catch (RemotingException notSent) {
+            LOG.debug("This node could not be introduced to {}", peer, notSent);
         }
     }
 
@@ -140,7 +141,7 @@ final class NettyRpcClient implements RpcClient {
         return true;
     }
 
-    /** Closes all connections, which fails the calls that await answers. */
+    /** Closes all connections, which fails the calls that await responses. */
     @Override
     public void shutdown() {
         closed = true;
@@ -185,7 +186,8 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * The engine connects to a peer by a ping, which is answered as soon as there is a connection.
+     * Makes a blocking call. The engine uses a ping to connect to a peer, so a ping succeeds as
+     * soon as the connection is up, without being sent.
      */
     @Override
     public Object invokeSync(
@@ -281,7 +283,7 @@ final class NettyRpcClient implements RpcClient {
                 SnapshotAddress.real(endpoint),
                 peer ->
                         new PeerLinks(
-                                newLink(peer, loops, () -> announce(peer)),
+                                newLink(peer, loops, () -> onPeerConnected(peer)),
                                 newLink(peer, heartbeatLoops, () -> {}),
                                 newLink(peer, pingLoop, () -> {})));
     }
@@ -300,7 +302,7 @@ final class NettyRpcClient implements RpcClient {
      * Lets the engine start the replicator for this peer, on another thread, since it takes the
      * write lock. If no thread is free, the engine's timer starts it a little later.
      */
-    private void announce(Endpoint endpoint) {
+    private void onPeerConnected(Endpoint endpoint) {
         LOG.info("Connected to peer {}", endpoint);
         settings.formats().forget(endpoint);
         PeerId peer = new PeerId(endpoint, 0);

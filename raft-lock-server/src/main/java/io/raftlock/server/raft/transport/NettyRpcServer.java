@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The server for requests of a node's peers. Bind it before the node starts, so that a port in use
+ * Serves Raft requests from a node's peers. Bind it before the node starts, so that a port in use
  * fails the start. It serves requests from {@link #init} on, when the node is ready.
  */
 public final class NettyRpcServer implements RpcServer {
@@ -140,16 +140,18 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Accepts only requests of these nodes from now on, given in the engine's notation; of all
-     * while there are none. A node that does not know the id of its cluster yet needs this: if
-     * another cluster of the same name had this node's address by mistake, it would follow that
-     * cluster's leader.
+     * Accepts requests only from the given peer ids, or from any node while the set is empty. A
+     * node that does not know its cluster id yet needs this: if another cluster of the same name
+     * had this node's address by mistake, it would follow that cluster's leader.
      */
     public void acceptOnly(Supplier<Set<String>> nodes) {
         members = new SenderFilter(nodes);
     }
 
-    /** Tells both from now on of each connection that brings append requests. */
+    /**
+     * Notifies {@code detector} and {@code onLeader} of the first append request on each
+     * connection.
+     */
     public void reportLeadersTo(CrashDetector detector, Runnable onLeader) {
         leaders =
                 (sender, connection) -> {
@@ -158,7 +160,7 @@ public final class NettyRpcServer implements RpcServer {
                 };
     }
 
-    /** Keeps the append requests that fail this check from the engine. */
+    /** Sets a check that append requests must pass before they reach the engine. */
     public void checkLogWith(Predicate<AppendEntriesRequest> check) {
         isLogIntact = check;
     }
@@ -179,7 +181,7 @@ public final class NettyRpcServer implements RpcServer {
         Pipelines.addFraming(
                 channel.pipeline(),
                 RaftMessage.Direction.REQUEST,
-                // Where TLS is required, only a node is still connected after its first request.
+                // With TLS, only an authenticated node gets as far as its first request.
                 new FirstRequestTimeout(() -> limit.trust(channel)),
                 new Backpressure(CloseOnError.CLOSED),
                 new InboundConnection(
@@ -191,7 +193,10 @@ public final class NettyRpcServer implements RpcServer {
                         sender -> leaders.accept(sender, channel)));
     }
 
-    /** The engine ignores the result, so call {@link #bind} first, which throws. */
+    /**
+     * Starts serving requests. The engine ignores the result, so first call {@link #bind}, which
+     * throws on failure.
+     */
     @Override
     public boolean init(@Nullable Void opts) {
         try {

@@ -97,9 +97,9 @@ final class OutboundCall {
     }
 
     /**
-     * Answers to append requests are handled on the event loop, as changing threads would cost more
-     * than handling them. All other callbacks, and those of failures, may block, and so never run
-     * on the loop: see the package's rules.
+     * Completes the call. Append responses are handled on the event loop, as a thread handoff would
+     * cost more than handling them. All other callbacks, including all failure callbacks, may
+     * block, and so never run on the loop: see the package's threading rules.
      */
     void succeed(Message answer) {
         end();

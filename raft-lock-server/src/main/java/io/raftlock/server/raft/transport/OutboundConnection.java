@@ -19,10 +19,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to a peer, with the calls that await answers on it. Any thread makes calls and
- * writes them to the socket; answers are read on the event loop.
+ * One connection to a peer, with the calls that await responses on it. Any thread makes calls and
+ * writes them to the socket; responses are read on the event loop.
  *
- * <p>A call is removed from the table by its answer, its timeout or the end of the connection,
+ * <p>A call is removed from the table by its response, its timeout or the end of the connection,
  * whichever comes first.
  */
 final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
@@ -30,8 +30,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     private static final long INTRODUCTION = 0;
 
     /**
-     * A timer that is later than this was delayed by a busy event loop, which has not read answers
-     * either.
+     * A timer that is later than this was delayed by a busy event loop, which has not read
+     * responses either.
      */
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -43,7 +43,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     private final FailureDetector detector;
     private final Introductions introductions;
 
-    /** Why the peer's answers are ignored, or null. */
+    /** Why the peer's responses are ignored, or null. */
     private volatile @Nullable String refusal;
 
     /** When a transfer last advanced. Written by the event loop. */
@@ -51,7 +51,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
 
     // Guarded by this. Nothing is written and no callback runs with the lock held.
     private final LongObjectHashMap<OutboundCall> awaiting = new LongObjectHashMap<>();
-    private boolean isOver;
+    private boolean isClosed;
     private boolean isTimerSet;
     private long timerNanos;
 
@@ -91,14 +91,14 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    /** Whether the peer's answers are accepted. */
+    /** Whether the peer's responses are accepted. */
     boolean isAccepted() {
         return refusal == null;
     }
 
     void send(OutboundCall call) {
         try {
-            if (!await(call)) {
+            if (!register(call)) {
                 refuse(call, "the connection to " + link.peer() + " is closed");
                 return;
             }
@@ -120,8 +120,8 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         call.fail(new ConnectionLostException(reason));
     }
 
-    private synchronized boolean await(OutboundCall call) {
-        if (isOver) {
+    private synchronized boolean register(OutboundCall call) {
+        if (isClosed) {
             return false;
         }
         setTimer(call.dueNanos(progressNanos));
@@ -129,7 +129,10 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         return true;
     }
 
-    /** One timer serves all calls, as nearly all are answered long before it is due. */
+    /**
+     * Ensures that the timer fires by {@code dueNanos}. One timer serves all calls, as nearly all
+     * are answered long before it is due.
+     */
     private void setTimer(long dueNanos) {
         if (!isTimerSet || dueNanos - timerNanos < 0) {
             ScheduledFuture<?> unused =
@@ -180,7 +183,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
             progressNanos = System.nanoTime();
         }
         if (call == null) {
-            return; // The call has timed out, or the frame answers none.
+            return; // The call has timed out, or the frame belongs to no call.
         }
         String reason = refusal;
         if (reason != null) {
@@ -194,30 +197,30 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /**
-     * If the event loop was busy, for example applying an entry, answers may have arrived in time
-     * and not been read yet: they get a moment for that.
+     * Fails overdue calls. If the event loop was busy, for example applying an entry, it first gets
+     * a moment to read responses that arrived in time.
      */
     private void timerExpired(long dueNanos) {
         if (System.nanoTime() - dueNanos < BUSY_NANOS) {
-            failLate(dueNanos);
+            failOverdue(dueNanos);
         } else {
             ScheduledFuture<?> unused =
                     channel.eventLoop()
                             .schedule(
-                                    () -> failLate(dueNanos),
+                                    () -> failOverdue(dueNanos),
                                     TIME_TO_READ_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
     }
 
-    private void failLate(long dueNanos) {
+    private void failOverdue(long dueNanos) {
         long now = System.nanoTime();
-        List<OutboundCall> late = takeLate(dueNanos, now);
-        // Before the calls fail, as a caller that retries at once needs a new connection.
+        List<OutboundCall> overdue = takeOverdue(dueNanos, now);
+        // Close before failing the calls, as a caller that retries at once needs a new connection.
         if (detector.isSuspect(now)) {
             Sockets.close(channel);
         }
-        for (OutboundCall call : late) {
+        for (OutboundCall call : overdue) {
             call.fail(
                     new InvokeTimeoutException(
                             "%s to %s had no answer in %d ms"
@@ -225,21 +228,21 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    private synchronized List<OutboundCall> takeLate(long dueNanos, long nowNanos) {
+    private synchronized List<OutboundCall> takeOverdue(long dueNanos, long nowNanos) {
         if (dueNanos != timerNanos) {
             return List.of(); // An earlier timer has replaced this one.
         }
         isTimerSet = false;
-        List<OutboundCall> late =
+        List<OutboundCall> overdue =
                 awaiting.values().stream()
                         .filter(call -> call.dueNanos(progressNanos) - nowNanos <= 0)
                         .toList();
-        late.forEach(call -> awaiting.remove(call.id()));
+        overdue.forEach(call -> awaiting.remove(call.id()));
         awaiting.values().stream()
                 .mapToLong(call -> call.dueNanos(progressNanos))
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .ifPresent(this::setTimer);
-        return late;
+        return overdue;
     }
 
     @Override
@@ -252,7 +255,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private synchronized List<OutboundCall> takeAll() {
-        isOver = true;
+        isClosed = true;
         List<OutboundCall> all = List.copyOf(awaiting.values());
         awaiting.clear();
         return all;

@@ -8,9 +8,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.ToIntFunction;
 
 /**
- * The newest format of entries and snapshots that each peer reads, as it says itself. Each peer is
- * asked after every connect, since it may have been restarted with another version. For use by any
- * thread.
+ * The newest format of entries and snapshots that each peer reports it can read. Each peer is asked
+ * after every connect, since it may have been restarted with another version. Thread-safe.
  */
 public final class PeerFormats {
     private final int own;
@@ -18,14 +17,16 @@ public final class PeerFormats {
     private volatile int limit;
 
     /**
-     * @param limit above which only an operator may raise the format
+     * The formats that a peer supports.
+     *
+     * @param limit the highest format to which it allows an automatic upgrade
      */
     private record Support(int newest, int limit) {
         static final Support UNKNOWN = new Support(0, 0);
     }
 
     /**
-     * Creates the formats that one node knows.
+     * Creates a table with no known peers.
      *
      * @param own the newest format that this node reads
      */
@@ -34,7 +35,7 @@ public final class PeerFormats {
         limit = own;
     }
 
-    /** Sets the limit that this node tells its peers. */
+    /** Sets the limit on automatic format upgrades that this node advertises to its peers. */
     public void hold(int format) {
         limit = Math.min(own, format);
     }
@@ -51,8 +52,8 @@ public final class PeerFormats {
         return formats.containsKey(peer);
     }
 
-    void set(Endpoint peer, int format, int itsLimit) {
-        formats.put(peer, new Support(format, itsLimit));
+    void set(Endpoint peer, int format, int peerLimit) {
+        formats.put(peer, new Support(format, peerLimit));
     }
 
     void forget(Endpoint peer) {
@@ -67,15 +68,15 @@ public final class PeerFormats {
         return lowest(own, peers, Support::newest);
     }
 
-    /** Returns the same, within the limits of all. */
+    /** Like {@link #ofAll}, but capped by each node's limit on automatic upgrades. */
     public int unheldOfAll(Collection<Endpoint> peers) {
         return lowest(limit, peers, Support::limit);
     }
 
-    private int lowest(int ofThisNode, Collection<Endpoint> peers, ToIntFunction<Support> format) {
+    private int lowest(int ownFormat, Collection<Endpoint> peers, ToIntFunction<Support> format) {
         return peers.stream()
                 .map(peer -> formats.getOrDefault(peer, Support.UNKNOWN))
                 .mapToInt(format)
-                .reduce(ofThisNode, Math::min);
+                .reduce(ownFormat, Math::min);
     }
 }

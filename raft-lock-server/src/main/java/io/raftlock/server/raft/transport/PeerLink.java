@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * A link to a peer: at most one connection, opened on demand and reopened when it is lost. Callers
- * share an attempt to connect that is under way. For use by any thread.
+ * share any connection attempt in progress. Thread-safe.
  */
 final class PeerLink {
     private final Link link;
@@ -39,10 +39,12 @@ final class PeerLink {
     private final AtomicReference<@Nullable Promise<OutboundConnection>> latest =
             new AtomicReference<>();
 
-    /** Whether the peer accepted the last connect that has ended, until this side closes. */
+    /** Whether the last completed connection attempt succeeded. Cleared by {@link #close}. */
     private volatile boolean wasReachable;
 
     /**
+     * Creates a link without connecting.
+     *
      * @param onConnected runs on the event loop
      */
     PeerLink(
@@ -85,7 +87,7 @@ final class PeerLink {
         return wasReachable && window.isOpen();
     }
 
-    /** Whether the peer has introduced itself and its answers are accepted. */
+    /** Whether the peer has introduced itself and its responses are accepted. */
     boolean isAccepted() {
         Promise<OutboundConnection> attempt = latest.get();
         return attempt != null && isUp(attempt) && attempt.getNow().isAccepted();
@@ -108,7 +110,7 @@ final class PeerLink {
 
     /**
      * Waits until there is a connection. The engine calls this with its write lock held, so it must
-     * not wait for the peer's process: see the package's rules.
+     * not wait for the peer's process: see the package's threading rules.
      */
     void awaitConnected(long timeoutMillis) throws InterruptedException, RemotingException {
         if (!link.isOpen()) {
@@ -128,8 +130,8 @@ final class PeerLink {
     }
 
     /**
-     * Never blocks. The callback runs on another thread, except for the answer to an append
-     * request.
+     * Sends a request without blocking. The callback runs on another thread, except for the
+     * response to an append request.
      */
     void call(Message request, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
@@ -197,7 +199,8 @@ final class PeerLink {
     }
 
     /**
-     * Not on the caller's thread, which may hold locks of the engine while a name service is slow.
+     * Connects on the event loop, because name resolution can be slow and the caller may hold
+     * engine locks.
      */
     private void connectOnLoop(Promise<OutboundConnection> attempt) {
         try {
@@ -228,8 +231,8 @@ final class PeerLink {
     }
 
     /**
-     * Introduces this node on each new connection, also on those for heartbeats, before any call is
-     * made. Runs on the event loop.
+     * Introduces this node on each new connection, including those for heartbeats, before any call
+     * is made. Runs on the event loop.
      */
     private void ready(OutboundConnection connection, Promise<OutboundConnection> attempt) {
         connection.introduce();

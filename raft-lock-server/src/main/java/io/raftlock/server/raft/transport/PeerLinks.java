@@ -7,12 +7,12 @@ import com.google.protobuf.Message;
 import io.raftlock.server.raft.engine.Heartbeats;
 
 /**
- * The links to one peer, each on another event loop. The thread that learns that a majority has an
- * entry applies it, and often that is the event loop that reads the peer's answers. Applying may
- * take longer than a leader can do without answers from its followers. So heartbeats have a link on
- * which nothing is ever applied.
+ * The links to one peer, each on a different event loop. The thread that learns that a majority has
+ * an entry applies it, and often that is the event loop that reads the peer's responses. Applying
+ * may take longer than a leader can do without responses from its followers. So heartbeats have a
+ * link on which nothing is ever applied.
  *
- * @param calls for all other requests
+ * @param calls carries everything except heartbeats and pings
  * @param pings never runs the engine's code, so it works while the engine is blocked
  */
 record PeerLinks(PeerLink calls, PeerLink heartbeats, PeerLink pings) {

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Which peers answer this node, whether it leads or not. It pings each about once a second. The
- * answer has the client address in the peer's own configuration, and its {@link PeerReport}. For
- * use by any thread; nothing here blocks.
+ * Tracks which peers are reachable by pinging each about once a second, whether or not this node
+ * leads. A response carries the peer's configured client address and its {@link PeerReport}.
+ * Thread-safe; nothing here blocks.
  */
 public final class PeerPings {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPings.class);
@@ -31,7 +31,9 @@ public final class PeerPings {
     private static final long TIMEOUT_MILLIS = 3_000;
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Precedes the address in an answer. Older versions answer with another text. */
+    /**
+     * The prefix of the client address in a response. Older versions respond with different text.
+     */
     private static final String CLIENT = "client=";
 
     private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
@@ -70,8 +72,9 @@ public final class PeerPings {
     }
 
     /**
-     * Returns the client address in the peer's configuration, which is an empty string if its
-     * version does not tell; or nothing if the peer does not answer as a member of this cluster.
+     * Returns the peer's configured client address, or an empty optional if the peer does not
+     * respond as a member of this cluster. The address is an empty string if the peer's version
+     * does not send it.
      */
     public Optional<String> replyOf(Endpoint peer) {
         return lastReply(peer).map(Reply::clientAddress);
@@ -107,8 +110,8 @@ public final class PeerPings {
                         }
                     },
                     TIMEOUT_MILLIS);
-        } catch (RemotingException notNow) {
-            LOG.debug("{} could not be pinged", peer, notNow);
+        } catch (RemotingException notSent) {
+            LOG.debug("{} could not be pinged", peer, notSent);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param position the last entry that it has both synced and applied
  * @param delayMillis the longest time for which its work has recently been pending
  * @param handovers how many leaders in a row have given way without the cluster recovering
- * @param isStalled whether its work stands still, or is too slow to be of use
+ * @param isStalled whether its work has stopped, or is too slow to be of use
  * @param leaderId the leader that its engine knows, or empty
  * @param obstacle why it cannot grant locks although it leads, or empty
  */

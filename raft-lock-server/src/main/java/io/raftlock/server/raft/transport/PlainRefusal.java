@@ -9,8 +9,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 
 /**
- * Tells a caller without TLS that the port expects it, and closes the connection. Closing alone
- * would not do: requests that were read already would still be served.
+ * Tells a caller without TLS that the port expects it, and closes the connection. Closing alone is
+ * not enough: requests that were read already would still be served.
  */
 final class PlainRefusal extends SimpleChannelInboundHandler<Frame> {
     private static final Message EXPECTS_TLS =

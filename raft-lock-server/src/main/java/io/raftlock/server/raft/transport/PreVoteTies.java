@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * Avoids split votes: of the nodes that miss their leader at the same moment, one goes first.
- * Otherwise all would vote for themselves, and the cluster would have no leader for another
+ * Avoids split votes by letting one node go first when several lose their leader at the same
+ * moment. Otherwise all would vote for themselves, and the cluster would have no leader for another
  * election timeout. A node with a longer log always goes first, as this node would never get its
  * vote.
  *
  * <p>It only denies pre-votes. They ask whether an election could succeed, and are not binding:
- * denying one can delay an election, but never leads to two leaders. For use by any thread.
+ * denying one can delay an election, but never leads to two leaders. Thread-safe.
  */
 final class PreVoteTies {
     /** Longer than a pre-vote and the vote after it, much shorter than an election timeout. */
@@ -25,11 +25,11 @@ final class PreVoteTies {
      * When this node last requested pre-votes and with which last entry, and when it last granted
      * one. They are in one object, so that they change atomically.
      */
-    private record Last(long requestedNanos, LogId lastEntry, long grantedNanos) {}
+    private record Activity(long requestedNanos, LogId lastEntry, long grantedNanos) {}
 
     private final String self;
     private final LongSupplier nanoTime;
-    private final AtomicReference<Last> last;
+    private final AtomicReference<Activity> last;
 
     /**
      * Creates the object that a node's client and server share.
@@ -40,16 +40,16 @@ final class PreVoteTies {
         this.self = self;
         this.nanoTime = nanoTime;
         long longAgo = nanoTime.getAsLong() - WINDOW_NANOS;
-        last = new AtomicReference<>(new Last(longAgo, new LogId(), longAgo));
+        last = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
     }
 
     /** Whether this node may request pre-votes: not right after it has granted one. */
     boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Last seen = seen();
+        Activity seen = seen();
         while (!isRecent(seen.grantedNanos, nowNanos)) {
             if (last.compareAndSet(
-                    seen, new Last(nowNanos, endOfLog(request), seen.grantedNanos))) {
+                    seen, new Activity(nowNanos, endOfLog(request), seen.grantedNanos))) {
                 return true;
             }
             seen = seen();
@@ -60,11 +60,12 @@ final class PreVoteTies {
     /** Whether this node may grant the pre-vote: not if it requests them too and goes first. */
     boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Last seen = seen();
+        Activity seen = seen();
         while (!isRecent(seen.requestedNanos, nowNanos)
                 || self.compareTo(request.getServerId()) > 0
                 || endOfLog(request).compareTo(seen.lastEntry) > 0) {
-            if (last.compareAndSet(seen, new Last(seen.requestedNanos, seen.lastEntry, nowNanos))) {
+            if (last.compareAndSet(
+                    seen, new Activity(seen.requestedNanos, seen.lastEntry, nowNanos))) {
                 return true;
             }
             seen = seen();
@@ -76,7 +77,7 @@ final class PreVoteTies {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
     }
 
-    private Last seen() {
+    private Activity seen() {
         return Objects.requireNonNull(last.get());
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * The messages that nodes exchange. Requests of JRaft's CLI have no code, so nobody who reaches the
  * port can change the membership with them.
  *
- * <p>The code of an answer is that of its request plus one. A code is never reused.
+ * <p>The code of a response is that of its request plus one. A code is never reused.
  */
 public enum RaftMessage {
     APPEND_ENTRIES_REQUEST(1, Direction.REQUEST, AppendEntriesRequest.getDefaultInstance()),
@@ -43,7 +43,7 @@ public enum RaftMessage {
     INSTALL_SNAPSHOT_REQUEST(7, Direction.REQUEST, InstallSnapshotRequest.getDefaultInstance()),
     INSTALL_SNAPSHOT_RESPONSE(8, Direction.RESPONSE, InstallSnapshotResponse.getDefaultInstance()),
     PING_REQUEST(9, Direction.REQUEST, PingRequest.getDefaultInstance()),
-    /** The answer to a ping, and to any request that failed. */
+    /** The response to a ping, and to any request that failed. */
     ERROR_RESPONSE(10, Direction.RESPONSE, ErrorResponse.getDefaultInstance()),
     TIMEOUT_NOW_REQUEST(11, Direction.REQUEST, TimeoutNowRequest.getDefaultInstance()),
     TIMEOUT_NOW_RESPONSE(12, Direction.RESPONSE, TimeoutNowResponse.getDefaultInstance()),
@@ -132,10 +132,7 @@ public enum RaftMessage {
         return null;
     }
 
-    /**
-     * Copies the bytes of the body, since log entries outlive the buffer, which returns to its
-     * pool.
-     */
+    /** Parses a message body. The bytes are copied, since log entries outlive the pooled buffer. */
     Message parse(ByteBuffer body) throws InvalidProtocolBufferException {
         return prototype.getParserForType().parseFrom(body);
     }

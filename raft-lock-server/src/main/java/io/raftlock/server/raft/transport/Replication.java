@@ -22,8 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Observes what a leader sends to its followers and what they acknowledge, and can withdraw a node
- * from leading. Takes no lock of the engine, so it works while that is blocked. For use by any
- * thread.
+ * from leading. Takes no engine locks, so it works while the engine is blocked. Thread-safe.
  */
 public final class Replication {
     /** A field of append requests that the engine and older versions ignore. */
@@ -35,11 +34,12 @@ public final class Replication {
     /**
      * The last entry that a follower has acknowledged as synced.
      *
-     * @param peerId differs for a replacement at the same address
-     * @param term of the leader. In a later term, the entry may rightly be truncated
-     * @param isOld whether the snapshot already covered the entry
+     * @param peerId the follower's peer id, which distinguishes a replacement at the same address
+     * @param term the leader's term; in a later term, the entry may legitimately be truncated
+     * @param isBehindSnapshot whether the snapshot already covered the entry
      */
-    private record Match(String peerId, long term, long index, boolean isOld, long nanos) {
+    private record Match(
+            String peerId, long term, long index, boolean isBehindSnapshot, long nanos) {
         boolean isFor(AppendEntriesRequest request) {
             return term == request.getTerm() && peerId.equals(request.getPeerId());
         }
@@ -51,7 +51,8 @@ public final class Replication {
     private volatile long snapshotIndex;
 
     /**
-     * A snapshot that a follower could not install. It may be damaged, so it is not worth keeping.
+     * The index of a snapshot that a follower could not install. It may be damaged, so it is not
+     * worth keeping.
      */
     private volatile long rejectedIndex;
 
@@ -80,11 +81,13 @@ public final class Replication {
         long now = System.nanoTime();
         return (snapshotTransfers.get() > 0 && rejectedIndex != snapshotIndex)
                 || matches.values().stream()
-                        .anyMatch(match -> match.isOld && now - match.nanos < IDLE_NANOS);
+                        .anyMatch(
+                                match -> match.isBehindSnapshot && now - match.nanos < IDLE_NANOS);
     }
 
     /**
-     * Returns what the receiver has acknowledged in the request's term, or 0 if it does not say.
+     * Returns the last index that the receiver acknowledged in the request's term, or 0 if the
+     * request does not carry it.
      */
     public static long acknowledgedIndex(AppendEntriesRequest request) {
         List<Long> values = request.getUnknownFields().getField(ACKNOWLEDGED_FIELD).getVarintList();
@@ -108,7 +111,9 @@ public final class Replication {
                 .build();
     }
 
-    /** Must be followed by exactly one call of {@link #ended}. */
+    /**
+     * Records that a request is being sent. Must be followed by exactly one call of {@link #ended}.
+     */
     void sending(Message request) {
         if (request instanceof InstallSnapshotRequest) {
             snapshotTransfers.incrementAndGet();

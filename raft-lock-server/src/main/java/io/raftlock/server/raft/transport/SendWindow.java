@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the calls in flight to one peer, so that calls to a slow peer fail instead of filling the
- * memory. For use by any thread.
+ * memory. Thread-safe.
  */
 final class SendWindow {
     /** Far more than the engine needs: it has a few append requests in flight to each peer. */
     static final int MAX_CALLS = 1_024;
 
-    /** Bytes that wait for the socket: a few frames of maximum length. */
+    /** The limit on unwritten bytes: a few frames of maximum length. */
     static final long MAX_BYTES = 4L * Frame.MAX_FRAME_BYTES;
 
     private final AtomicInteger calls = new AtomicInteger();
@@ -23,7 +23,10 @@ final class SendWindow {
         return calls.get() < MAX_CALLS && bytes.get() < MAX_BYTES;
     }
 
-    /** Concurrent callers may exceed both limits, by a few frames. */
+    /**
+     * Admits a call, or throws if the window is full. Concurrent callers may exceed both limits, by
+     * a few frames.
+     */
     void enter(int frameBytes) throws RemotingException {
         if (!isOpen()) {
             throw new RemotingException(calls + " calls, " + bytes + " bytes are in flight");

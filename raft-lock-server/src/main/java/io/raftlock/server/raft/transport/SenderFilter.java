@@ -10,25 +10,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Accepts only requests of the cluster's members. For use by any thread. */
+/** Accepts requests only from the cluster's members. Thread-safe. */
 final class SenderFilter {
     private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Accepts the requests of all nodes. */
+    /** Accepts requests from all nodes. */
     static final SenderFilter OPEN = new SenderFilter(Set::of);
 
     private final Supplier<Set<String>> members;
     private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
 
     /**
-     * @param members returns the members; none to accept all nodes
+     * Creates a filter.
+     *
+     * @param members returns the members' peer ids, or an empty set to accept all nodes
      */
     SenderFilter(Supplier<Set<String>> members) {
         this.members = members;
     }
 
-    /** Whether the sender is a member, or the request needs none. */
+    /** Whether the sender is a member, or any node may send this request. */
     boolean accepts(Message request) {
         Set<String> nodes = members.get();
         String sender = nodes.isEmpty() ? null : RaftMessage.senderOf(request);

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelPipeline;
 import io.raftlock.server.tls.TlsLinks;
 import io.raftlock.server.tls.TlsPort;
 
-/** Encrypts all connections between nodes, and has both ends show a certificate. */
+/** Secures all connections between nodes with mutual TLS. */
 public record TlsTransport(TlsPort port, TlsLinks links) implements TransportSecurity {
     @Override
     public void secureInbound(ChannelPipeline pipeline) {

@@ -16,8 +16,9 @@ import java.util.concurrent.Executor;
  * That is decided after the engine has answered, as this node may have requested pre-votes itself
  * meanwhile.
  *
- * <p>A leader denies all pre-votes. The engine's grants them early in its term and while a follower
- * is slow to answer: with three nodes, one follower's false alarm would then depose it.
+ * <p>A leader denies all pre-votes. On its own, the engine would grant them early in its term and
+ * while a follower is slow to answer: with three nodes, one follower's false alarm would then
+ * depose it.
  */
 record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         implements RpcProcessor<Message> {
@@ -52,7 +53,10 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
             return NodeInternals.leads(request.getGroupId(), request.getPeerId());
         }
 
-        /** Carries the candidate's own term, so that it changes nothing there. */
+        /**
+         * Returns a denial with the candidate's current term, so that it does not change the
+         * candidate's state.
+         */
         private RequestVoteResponse denial() {
             return RequestVoteResponse.newBuilder()
                     .setTerm(request.getTerm() - 1)

@@ -1,23 +1,23 @@
 /**
  * The transport between nodes: JRaft's {@code RaftRpcFactory} over Netty, instead of Bolt.
  *
- * <p>Rules for threads. JRaft connects to peers while it holds the node's write lock, and the event
- * loops that handle append requests and their answers wait for that lock. So a connect must never
+ * <p>Threading rules. JRaft connects to peers while it holds the node's write lock, and the event
+ * loops that handle append requests and their responses wait for that lock. So a connect must never
  * wait for a thread that waits for the lock:
  *
  * <ol>
- *   <li>Inbound and outbound connections have separate event loops, and a connect needs no answer
+ *   <li>Inbound and outbound connections have separate event loops, and a connect needs no response
  *       from the peer's process: it is done when TCP is connected.
- *   <li>Each peer has its own outbound loop, which runs Raft code only to handle the answer to an
+ *   <li>Each peer has its own outbound loop, which runs Raft code only to handle the response to an
  *       append request. At that time the connection is up, so connecting to that peer returns at
  *       once. After that, when it holds no lock any more, the loop may apply entries that the
- *       answer has committed, and append the next ones.
- *   <li>Heartbeats have a connection and a loop of their own for each peer. Their answers commit
+ *       response has committed, and append the next ones.
+ *   <li>Heartbeats have a connection and a loop of their own for each peer. Their responses commit
  *       nothing, so that loop never applies entries, and the leader keeps receiving its followers'
- *       answers while another loop does.
+ *       responses while another loop does.
  *   <li>Callbacks for failures and timeouts of calls, and for new connections, run on other
  *       threads, never on the loop.
- *   <li>Threads write their calls and answers to the socket themselves and never block: what the
+ *   <li>Threads write their calls and responses to the socket themselves and never block: what the
  *       socket does not take at once is left to the loop.
  *   <li>All waits are limited by the connect timeout, in case a rule is broken nevertheless.
  * </ol>
