@@ -26,9 +26,9 @@ import java.util.zip.CheckedOutputStream;
  * A copy of a cluster's state, as a file: a header, the state as in a node's snapshot, and a CRC32C
  * of both.
  *
- * @param cluster its name
- * @param taken by the clock of the node that led
- * @param highestToken no token that was granted before the backup is above
+ * @param cluster the cluster name
+ * @param taken when the backup was taken, by the leader's clock
+ * @param highestToken an upper bound on the tokens granted before the backup
  */
 public record Backup(String cluster, Instant taken, long highestToken, Snapshot state) {
     /** "RLOCKBAK" in ASCII. */
@@ -36,7 +36,7 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
 
     private static final int FORMAT = 1;
 
-    /** The magic number and the format. */
+    /** The length of the magic number and the format version. */
     public static final int HEAD_BYTES = Long.BYTES + 1;
 
     public static Backup of(String cluster, Instant taken, Snapshot state) {
@@ -57,9 +57,10 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
     }
 
     /**
-     * Reads a file.
+     * Reads a backup file.
      *
-     * @throws BackupException if it is no backup, not complete, or from a newer version
+     * @throws BackupException if the file is not a backup, is incomplete, or is from a newer
+     *     version
      */
     public static Backup read(Path file) throws IOException, BackupException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -68,9 +69,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
     }
 
     /**
-     * Reads a file that is open.
+     * Reads a backup from an open file.
      *
-     * @param name of the file in messages
+     * @param name the file name to use in error messages
      */
     public static Backup read(String name, FileChannel channel)
             throws IOException, BackupException {

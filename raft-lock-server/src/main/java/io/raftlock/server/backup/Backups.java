@@ -23,14 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The backups that operators are reading from this node, part by part. A backup is a file in the
- * data directory until it has not been read for a minute, or has been read to its end and another
- * one begins. One thread of its own has all of them; requests come from any thread.
+ * Serves backups to operators in parts. Each backup is spooled to a file in the data directory,
+ * which is deleted after a minute without reads, or when another backup begins after it has been
+ * fully read. A dedicated thread owns the files; requests may come from any thread.
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
-    /** With the other fields of the answer it fits into a frame. */
+    /** Leaves room in a frame for the other fields of the response. */
     static final int PART_BYTES = 60_000;
 
     static final int MAX_OPEN = 4;
@@ -38,7 +38,7 @@ public final class Backups implements AutoCloseable {
 
     private final String cluster;
     private final ReplicatedLog log;
-    private final SpoolFile.Place place;
+    private final SpoolFile.Location location;
     private final Clock clock;
     private final long maxIdleNanos;
     private final Map<Long, SpoolFile> open = new LinkedHashMap<>();
@@ -46,31 +46,33 @@ public final class Backups implements AutoCloseable {
             new ScheduledThreadPoolExecutor(
                     1,
                     task -> {
-                        Thread made = new Thread(task, "backup");
-                        made.setDaemon(true);
-                        return made;
+                        Thread daemon = new Thread(task, "backup");
+                        daemon.setDaemon(true);
+                        return daemon;
                     });
 
     /**
-     * @param cluster its name
-     * @param directory for the files
-     * @param spareBytes free space that the files leave on its disk
+     * Creates the backup service of a node.
+     *
+     * @param cluster the cluster name
+     * @param directory where to create the spool files
+     * @param spareBytes the disk space that the spool files must leave free
      */
     public Backups(String cluster, ReplicatedLog log, Path directory, long spareBytes) {
-        this(cluster, log, new SpoolFile.Place(directory, spareBytes), MAX_IDLE);
+        this(cluster, log, new SpoolFile.Location(directory, spareBytes), MAX_IDLE);
     }
 
-    Backups(String cluster, ReplicatedLog log, SpoolFile.Place place, Duration maxIdle) {
+    Backups(String cluster, ReplicatedLog log, SpoolFile.Location location, Duration maxIdle) {
         this.cluster = cluster;
         this.log = log;
-        this.place = place;
+        this.location = location;
         this.clock = Clock.systemUTC();
         this.maxIdleNanos = maxIdle.toNanos();
     }
 
     /**
-     * Answers with the part that is asked for. A new backup has everything that was committed when
-     * it was asked for.
+     * Responds with the requested part. A new backup includes everything committed before the
+     * request.
      */
     public void read(Request.ReadBackup request, Consumer<Response> answer) {
         if (request.backup() != 0) {
@@ -108,8 +110,8 @@ public final class Backups implements AutoCloseable {
         }
         Backup backup = Backup.of(cluster, clock.instant(), log.read(LockStateMachine::snapshot));
         try {
-            SpoolFile file = SpoolFile.write(place, backup::write);
-            // By chance, so that no other node takes it for one of its own.
+            SpoolFile file = SpoolFile.write(location, backup::write);
+            // Random, so that another node cannot mistake the id for one of its own.
             long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
             open.put(id, file);
             closeWhenIdle(id);

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The state with which a new cluster takes the place of a lost one: no sessions, no locks but
- * reservations, and tokens above all that the lost cluster has issued, also after the copy that is
- * left of it.
+ * Builds the initial state of a cluster that replaces a lost one. It has no sessions and no holds
+ * other than reservations. Its tokens exceed all that the lost cluster issued, even after the
+ * surviving copy of its state was made.
  */
 public final class FirstState {
     private static final long YEAR_2020_SECONDS = 1_577_836_800;
 
     /**
-     * No log gets 65,536 entries a second, each with 4,096 positions. So no cluster's tokens are
-     * ahead of the clock, counted like this.
+     * Converts seconds to tokens. No log reaches 65,536 entries per second, at 4,096 positions
+     * each, so tokens never outrun the clock.
      */
     private static final int TOKEN_BITS_PER_SECOND = 28;
 
@@ -33,18 +33,18 @@ public final class FirstState {
     /** The default TTL of clients. */
     private static final long MIN_GRACE_MILLIS = 10_000;
 
-    /** Leaves as many tokens as have been below. */
+    /** The highest allowed token base, which leaves half of the token range available. */
     public static final long MAX_BASE = Long.MAX_VALUE / 2;
 
     private FirstState() {}
 
     /**
-     * Returns the number that the new cluster's tokens and ids of sessions start above.
+     * Returns the base above which the new cluster's tokens and session ids start.
      *
      * @param copied when the copy was made
-     * @param highestToken none that was granted before that is above
-     * @param above a number that the operator gives, or empty
-     * @throws BackupException if neither the clock nor the operator knows a number
+     * @param highestToken an upper bound on the tokens granted before the copy was made
+     * @param above a minimum given by the operator, or empty
+     * @throws BackupException if the clock is behind the copy and the operator gave no minimum
      */
     public static long epochBase(Instant copied, long highestToken, Instant now, OptionalLong above)
             throws BackupException {
@@ -74,17 +74,17 @@ public final class FirstState {
     }
 
     /**
-     * Returns the state.
+     * Returns the initial state, with the default restore grace period.
      *
      * @param copy the last known state of the lost cluster
      * @param epochBase see {@link #epochBase}
-     * @param index of the log at which the state stands
+     * @param index the applied index of the new state
      */
     public static Snapshot of(Snapshot copy, long epochBase, long index, Membership members) {
         return of(copy, epochBase, index, Formats.NEWEST, members, graceMillis(copy));
     }
 
-    /** Returns the state with a grace period that may be longer than the default. */
+    /** Returns the initial state, with the given log format and restore grace period. */
     static Snapshot of(
             Snapshot copy,
             long epochBase,
@@ -111,9 +111,10 @@ public final class FirstState {
     }
 
     /**
-     * Returns for how long no session can be opened. Clients of the lost cluster may believe for as
-     * long as their TTL, or the grace period for keys, that they hold its locks, and those of the
-     * cluster before it for what was left of its grace period.
+     * Returns the default restore grace period, during which no session can be opened. Clients of
+     * the lost cluster may trust their holds for their TTL, or for the restore grace period
+     * configured for Redis keys. If that cluster was itself restored, its predecessor's clients may
+     * do so for the rest of its restore grace period.
      */
     public static long graceMillis(Snapshot copy) {
         long leftMillis = copy.graceEndMillis() - copy.clockMillis();

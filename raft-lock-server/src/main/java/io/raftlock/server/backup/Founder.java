@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Founds a new cluster on a node that does not run, in the place of one that is lost. The node is
- * its only voter; the other members of its configuration are added when they start, with empty data
- * directories. While this is open, the node cannot start.
+ * Creates a cluster on a stopped node to replace a lost cluster. The node is the only voter; the
+ * other configured members are added when they start with empty data directories. The node cannot
+ * start while this object is open.
  */
 public final class Founder implements AutoCloseable {
     private final ServerConfig config;
@@ -40,13 +40,13 @@ public final class Founder implements AutoCloseable {
     /**
      * Opens the node's data directory.
      *
-     * @throws NodeStartException if the node runs, or the directory is not its own
+     * @throws NodeStartException if the node is running, or the directory is not its own
      */
     public static Founder open(ServerConfig config) throws NodeStartException {
         return open(NodeConfig.of(config));
     }
 
-    /** The same for a node that may hold the log format. */
+    /** Like {@link #open(ServerConfig)}, but respects the node's limit on the log format. */
     public static Founder open(NodeConfig node) throws NodeStartException {
         ServerConfig config = node.server();
         Engine.prepareStorage(config.dataDir());
@@ -56,7 +56,7 @@ public final class Founder implements AutoCloseable {
                 OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
-    /** Whether {@link #found} had been interrupted before, and was finished by {@link #open}. */
+    /** Whether {@link #open} completed an interrupted call to {@link #found}. */
     public boolean wasInterrupted() {
         return directory.wasInterrupted();
     }
@@ -66,14 +66,15 @@ public final class Founder implements AutoCloseable {
         return directory.hasData();
     }
 
-    /** Reads what the node knows of its cluster. */
+    /** Reads the cluster state stored on this node. */
     public SavedState read() throws NodeStartException {
         return directory.read();
     }
 
     /**
-     * Returns the shortest grace period of the new cluster. If the node's own cluster is still in
-     * one, all of that counts, as it would have begun again with the node's next start.
+     * Returns the minimum restore grace period of the new cluster. If the node's current cluster is
+     * still in its own, the full length counts, because the node's next start would have restarted
+     * it.
      */
     public long graceMillis(Snapshot copy) throws NodeStartException {
         long unfinished =
@@ -90,7 +91,7 @@ public final class Founder implements AutoCloseable {
      * @param copy the last known state of the lost cluster
      * @param epochBase see {@link FirstState#epochBase}
      * @param graceMillis at least {@link #graceMillis}
-     * @return where the data of before is kept, if there was any
+     * @return where the previous data was moved, if there was any
      */
     public Optional<Path> found(Snapshot copy, long epochBase, long graceMillis)
             throws NodeStartException {
@@ -110,10 +111,10 @@ public final class Founder implements AutoCloseable {
     }
 
     /**
-     * Prepares a temporary node to issue higher tokens than any cluster has until now. A new one
-     * gets the token base of a restored cluster, without a grace period. One that has run before
-     * keeps its state, and its log skips ahead. A member of a larger cluster is left as it is, and
-     * so are damaged data, which the start of the node reports.
+     * Prepares a temporary node to issue higher tokens than any cluster has issued so far. A new
+     * node gets the token base of a restored cluster, without a restore grace period. An existing
+     * node keeps its state, and its log skips ahead. Does nothing if the cluster has other members
+     * or the data is damaged; startup reports the damage.
      */
     public void raiseTokensToClock() throws NodeStartException {
         if (config.members().size() > 1) {

@@ -15,11 +15,11 @@ import java.util.UUID;
 final class SpoolFile implements AutoCloseable {
 
     /**
-     * Where such files are.
+     * Where spool files are created.
      *
-     * @param spareBytes free space that they leave on the disk
+     * @param spareBytes the disk space that they must leave free
      */
-    record Place(Path directory, long spareBytes) {}
+    record Location(Path directory, long spareBytes) {}
 
     interface Content {
         void writeTo(OutputStream out) throws IOException;
@@ -27,7 +27,7 @@ final class SpoolFile implements AutoCloseable {
 
     private final FileChannel channel;
     private final long length;
-    private long usedNanos = System.nanoTime();
+    private long lastUsedNanos = System.nanoTime();
     private boolean wasReadToEnd;
 
     private SpoolFile(FileChannel channel) throws IOException {
@@ -38,19 +38,20 @@ final class SpoolFile implements AutoCloseable {
     /**
      * Writes a file.
      *
-     * @throws IOException if that fails, or the disk gets too full; the file is gone then
+     * @throws IOException if writing fails or disk space runs low, in which case the file is
+     *     deleted
      */
-    static SpoolFile write(Place place, Content content) throws IOException {
-        // The file loses its name when it is opened, so nothing is left of it after a crash.
+    static SpoolFile write(Location location, Content content) throws IOException {
+        // The file is unlinked as soon as it is opened, so a crash leaves nothing behind.
         FileChannel channel =
                 FileChannel.open(
-                        place.directory().resolve("backup-" + UUID.randomUUID()),
+                        location.directory().resolve("backup-" + UUID.randomUUID()),
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE);
         try {
-            content.writeTo(new ForcedInPieces(channel, () -> requireRoom(place)));
+            content.writeTo(new ForcedInPieces(channel, () -> requireFreeSpace(location)));
             return new SpoolFile(channel);
         } catch (IOException | RuntimeException failure) {
             channel.close();
@@ -58,9 +59,9 @@ final class SpoolFile implements AutoCloseable {
         }
     }
 
-    private static void requireRoom(Place place) throws IOException {
-        long free = Disks.freeBytes(place.directory());
-        if (free < place.spareBytes()) {
+    private static void requireFreeSpace(Location location) throws IOException {
+        long free = Disks.freeBytes(location.directory());
+        if (free < location.spareBytes()) {
             throw new IOException("only %d MiB are free".formatted(free >> 20));
         }
     }
@@ -69,9 +70,9 @@ final class SpoolFile implements AutoCloseable {
         return length;
     }
 
-    /** Returns the bytes from there on, up to that many. */
+    /** Returns up to {@code limit} bytes, starting at {@code offset}. */
     byte[] read(long offset, int limit) throws IOException {
-        usedNanos = System.nanoTime();
+        lastUsedNanos = System.nanoTime();
         ByteBuffer part = ByteBuffer.allocate((int) Math.min(limit, length - offset));
         while (part.hasRemaining()) {
             if (channel.read(part, offset + part.position()) < 0) {
@@ -82,7 +83,7 @@ final class SpoolFile implements AutoCloseable {
         return part.array();
     }
 
-    /** Closes the file if its last part has been read; returns whether it has. */
+    /** Closes the file and returns true if its last part has been read. */
     boolean closeIfRead() {
         if (wasReadToEnd) {
             close();
@@ -90,9 +91,9 @@ final class SpoolFile implements AutoCloseable {
         return wasReadToEnd;
     }
 
-    /** Closes the file if it has not been used for that long; returns whether it has. */
+    /** Closes the file and returns true if it has been idle for at least {@code nanos}. */
     boolean closeIfIdle(long nanos) {
-        boolean isIdle = System.nanoTime() - usedNanos >= nanos;
+        boolean isIdle = System.nanoTime() - lastUsedNanos >= nanos;
         if (isIdle) {
             close();
         }

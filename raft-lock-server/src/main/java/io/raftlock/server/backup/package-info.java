@@ -1,6 +1,5 @@
 /**
- * Backups of the state, and new clusters that begin with what is left of another one: a backup, or
- * the disk of its last survivor.
+ * Backups, and the creation of a new cluster from a backup or from the last surviving node's disk.
  */
 @NullMarked
 package io.raftlock.server.backup;

@@ -7,8 +7,8 @@ import java.util.ServiceLoader;
 
 /**
  * Observes every entry that this node applies, for an audit of who held which lock when, or for
- * tests that compare what clients saw with the log. Unlike the lock history, it is told of every
- * hold and has no gaps of its own.
+ * tests that compare what clients saw with the log. Unlike the lock history, it sees every hold and
+ * drops no events.
  *
  * <p>Observers are found on the class path by {@link ServiceLoader}; the server ships with none.
  */
@@ -22,9 +22,9 @@ public interface EntryObserver {
      * <p>After a restart, the entries since the last snapshot are reported again. Entries that this
      * node received as part of a snapshot from the leader are never reported.
      *
-     * @param index position in the log
-     * @param term in which the entry was appended
-     * @param entry its bytes, read-only and valid during this call only
+     * @param index the entry's log index
+     * @param term the term in which the entry was appended
+     * @param entry the encoded entry, read-only and valid only during this call
      */
     void applied(long index, long term, ByteBuffer entry);
 

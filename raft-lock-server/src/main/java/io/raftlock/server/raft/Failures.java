@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The first failure that must stop this node. During the start it is why the start fails;
- * afterwards it goes to the fatal handler, once. For use by any thread.
+ * Records the node's first fatal failure. During startup, that failure aborts the start; afterwards
+ * it is passed to the fatal handler, once. Thread-safe.
  */
 public final class Failures {
-    /** Enough for the message that asks another member to take over leadership. */
+    /** Long enough to send the message that asks another member to take over leadership. */
     private static final Duration HANDOVER_TIME = Duration.ofMillis(200);
 
     public record Failure(String what, Throwable cause) {}
@@ -33,9 +33,9 @@ public final class Failures {
     }
 
     /**
-     * Reports a failure that the engine has noticed itself. The engine answers nothing from now on,
-     * and if this node leads, it asks another member to take over. The process lives on for that
-     * message, so that the cluster need not wait for an election timeout.
+     * Reports a failure that the engine detected itself. The engine has stopped responding and, if
+     * this node is the leader, asks another member to take over. The report is delayed to let that
+     * message out, which saves the cluster an election timeout.
      */
     public void reportAfterHandover(String what, Throwable cause) {
         note(what, cause);
@@ -64,7 +64,10 @@ public final class Failures {
         return first.get() != null;
     }
 
-    /** Ends the start. Returns why it failed, or null; in that case later failures are fatal. */
+    /**
+     * Marks startup as complete. Returns the failure that occurred during startup, or null if there
+     * was none, in which case a later failure goes to the fatal handler.
+     */
     public @Nullable Failure started() {
         started = true;
         Failure failure = first.get();

@@ -1,8 +1,8 @@
 package io.raftlock.server.raft;
 
 /**
- * The node cannot start. The message is for its operator: what was wrong, what was expected, what
- * to do.
+ * Thrown if the node cannot start. The message tells the operator what was wrong, what was expected
+ * and what to do.
  */
 public final class NodeStartException extends Exception {
     public NodeStartException(String message) {

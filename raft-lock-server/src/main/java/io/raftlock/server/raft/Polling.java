@@ -24,7 +24,7 @@ public final class Polling {
         return true;
     }
 
-    /** Returns a deadline, which is true once that much time has passed since this call. */
+    /** Returns a condition that becomes true once {@code time} has elapsed. */
     public static BooleanSupplier deadlineIn(Duration time) {
         long start = System.nanoTime();
         return () -> System.nanoTime() - start >= time.toNanos();

@@ -5,12 +5,13 @@ package io.raftlock.server.raft;
  *
  * @param electionTimeoutMillis how long a follower goes without hearing from its leader before it
  *     starts an election
- * @param electionDelayMillis upper limit of the random time that a candidate waits longer for
- *     votes; a follower's next check of its leader is late by up to a third of it
- * @param snapshotIntervalSeconds between two checks whether a snapshot is due; 0 for none
+ * @param electionDelayMillis the maximum jitter added to a candidate's wait for votes; up to a
+ *     third of it is added to the interval at which a follower checks its leader
+ * @param snapshotIntervalSeconds how often to check whether a snapshot is due, or 0 for never
  * @param snapshotMargin number of entries applied since the last snapshot that makes one due
- * @param entriesInFlight entries that a leader has in flight at a time
- * @param outstandingCommands commands of clients without a verdict; further ones are refused
+ * @param entriesInFlight the maximum number of entries that a leader has in flight
+ * @param outstandingCommands the maximum number of client commands awaiting a verdict; further
+ *     commands are refused
  */
 public record Tuning(
         int electionTimeoutMillis,
@@ -20,8 +21,8 @@ public record Tuning(
         int entriesInFlight,
         int outstandingCommands) {
     /**
-     * The election timeout is not shorter, since full collections of a heap with a million locks
-     * can stop a node for up to 0.7 s, which must not cost a leader its leadership.
+     * The defaults. The election timeout must outlast a full garbage collection, which can pause a
+     * leader with a million locks for up to 0.7 s.
      */
     public static final Tuning DEFAULT = new Tuning(800, 400, 300, 1_000, 3, 16_384);
 }

@@ -1,4 +1,4 @@
-/** What the packages of the Raft engine share, and what the rest of the server uses of it. */
+/** Types shared by the Raft packages and the rest of the server. */
 @NullMarked
 package io.raftlock.server.raft;
 

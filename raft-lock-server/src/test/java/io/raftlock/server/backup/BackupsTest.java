@@ -138,7 +138,7 @@ class BackupsTest {
     }
 
     private Backups backups(long spareBytes, Duration maxIdle) {
-        return new Backups("locks", log, new SpoolFile.Place(spool, spareBytes), maxIdle);
+        return new Backups("locks", log, new SpoolFile.Location(spool, spareBytes), maxIdle);
     }
 
     private static Response ask(Backups backups, long backup, long offset) {

@@ -1,8 +1,8 @@
 package io.raftlock.server.raft.progress;
 
-/** For how long work has been pending at one stage. */
+/** How long work has been pending at one stage. */
 record Delay(Stage stage, long millis) {
-    /** The stages of a request. One that is stuck can hold up those that are listed after it. */
+    /** The stages of a request. A stalled stage can delay those listed after it. */
     enum Stage {
         SYNC("its disk has not synced an entry"),
         APPLY("it has not applied a committed entry"),

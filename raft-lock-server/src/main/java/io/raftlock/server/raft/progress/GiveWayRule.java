@@ -5,26 +5,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when a node leaves leadership to others: if its work has been pending for too long, and
- * the voters that are doing much better form a majority without it. Reads no clock.
+ * Decides when a node yields leadership: its work has been pending for too long, and voters with
+ * much shorter delays form a majority without it. Reads no clock.
  *
- * <p>Some causes, such as narrow links everywhere, show on whichever node leads. So each handover
- * quadruples the patience of all nodes, until a leader has worked well for a while.
+ * <p>Some causes, such as low bandwidth on all links, affect whichever node leads. Each handover
+ * therefore quadruples the tolerated delay on all nodes, until a leader has been healthy for a
+ * while.
  */
 final class GiveWayRule {
-    /** Leaves time for an election within five seconds, and outlasts the longest entries. */
-    static final long PATIENCE_MILLIS = 2_000;
+    /**
+     * The delay tolerated before any handover. It leaves time to finish an election within five
+     * seconds, and exceeds the time that the slowest entries take.
+     */
+    static final long TOLERATED_DELAY_MILLIS = 2_000;
 
     private static final int MAX_HANDOVERS = 4;
-    private static final int MUCH_BETTER = 4;
-    private static final long FRESH_MILLIS = 1_500;
+    private static final int MIN_DELAY_RATIO = 4;
+    private static final long MAX_REPORT_AGE_MILLIS = 1_500;
     private static final long RECOVERY_MILLIS = 3_000;
 
     private int handovers;
-    private long troubledMillis;
+    private long lastUnhealthyMillis;
 
-    /** Whether this node has led well since its election, which outdates the counts of others. */
-    private boolean hasLedWell;
+    /**
+     * Whether this node has proved healthy since its election, which makes its peers' handover
+     * counts stale.
+     */
+    private boolean isProvenLeader;
 
     int handovers() {
         return handovers;
@@ -32,7 +39,7 @@ final class GiveWayRule {
 
     /** Must be called for each sample. */
     void observe(boolean isLeader, long delayMillis, List<Voter> others, long nowMillis) {
-        long ofLeader =
+        long leaderDelayMillis =
                 isLeader
                         ? delayMillis
                         : others.stream()
@@ -40,14 +47,14 @@ final class GiveWayRule {
                                 .mapToLong(Voter::delayMillis)
                                 .min()
                                 .orElse(Long.MAX_VALUE);
-        if (ofLeader >= PATIENCE_MILLIS / 2) {
-            troubledMillis = nowMillis;
+        if (leaderDelayMillis >= TOLERATED_DELAY_MILLIS / 2) {
+            lastUnhealthyMillis = nowMillis;
         }
-        boolean hasRecovered = nowMillis - troubledMillis >= RECOVERY_MILLIS;
-        hasLedWell = isLeader && (hasLedWell || hasRecovered);
+        boolean hasRecovered = nowMillis - lastUnhealthyMillis >= RECOVERY_MILLIS;
+        isProvenLeader = isLeader && (isProvenLeader || hasRecovered);
         if (hasRecovered) {
             handovers = 0;
-        } else if (!hasLedWell) {
+        } else if (!isProvenLeader) {
             handovers = others.stream().mapToInt(Voter::handovers).reduce(handovers, Math::max);
         }
     }
@@ -55,16 +62,16 @@ final class GiveWayRule {
     /**
      * Returns the voter that should lead instead of this node, if any.
      *
-     * @param voters how many there are, including this node and unreachable ones
+     * @param voters the number of voters, including this node and unreachable ones
      */
     Optional<String> successor(long delayMillis, List<Voter> others, int voters) {
-        if (delayMillis < PATIENCE_MILLIS << (2 * handovers)) {
+        if (delayMillis < TOLERATED_DELAY_MILLIS << (2 * handovers)) {
             return Optional.empty();
         }
         List<Voter> better =
                 others.stream()
-                        .filter(voter -> voter.silentMillis() < FRESH_MILLIS)
-                        .filter(voter -> voter.delayMillis() < delayMillis / MUCH_BETTER)
+                        .filter(voter -> voter.silentMillis() < MAX_REPORT_AGE_MILLIS)
+                        .filter(voter -> voter.delayMillis() < delayMillis / MIN_DELAY_RATIO)
                         .toList();
         return better.size() > voters / 2
                 ? better.stream().max(Comparator.comparingLong(Voter::position)).map(Voter::id)

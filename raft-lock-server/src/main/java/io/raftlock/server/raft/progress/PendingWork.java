@@ -9,12 +9,15 @@ final class PendingWork {
 
     private final Timeline unsynced = new Timeline();
     private final Timeline uncommitted = new Timeline();
-    private final Standstill unapplied = new Standstill();
-    private final Standstill unappended = new Standstill();
+    private final StallTimer unapplied = new StallTimer();
+    private final StallTimer unappended = new StallTimer();
     private final SlowCommits slowCommits = new SlowCommits();
 
-    /** Measures a stage whose queue may rightly be long, as in a replay, as long as it moves. */
-    private static final class Standstill {
+    /**
+     * Measures how long a stage has had work without advancing. A long queue, as in a replay, is
+     * not a stall while it moves.
+     */
+    private static final class StallTimer {
         private long waitingAt = -1;
         private long sinceMillis;
 
@@ -30,26 +33,28 @@ final class PendingWork {
     /**
      * Returns the longest delay, with the stage that most likely causes it.
      *
-     * @param blockedMillis for how long a serving thread has not run a task that waits for it
+     * @param blockedMillis how long a task posted to a serving thread has been waiting to run
      */
-    Delay delay(Sample now, long blockedMillis, long nowMillis) {
-        long committed = now.isLeader() ? now.committed() : now.appended();
-        boolean awaitsAppend = now.hasProposals() && now.applied() >= now.appended();
-        long commitMillis = uncommitted.backlogAge(committed, now.appended(), nowMillis);
+    Delay delay(Sample sample, long blockedMillis, long nowMillis) {
+        long committed = sample.isLeader() ? sample.committed() : sample.appended();
+        boolean awaitsAppend = sample.hasProposals() && sample.applied() >= sample.appended();
+        long commitMillis = uncommitted.backlogAge(committed, sample.appended(), nowMillis);
         slowCommits.observe(committed, commitMillis, nowMillis);
         List<Delay> delays =
                 List.of(
                         new Delay(
                                 Stage.SYNC,
-                                unsynced.backlogAge(now.synced(), now.appended(), nowMillis)),
+                                unsynced.backlogAge(sample.synced(), sample.appended(), nowMillis)),
                         new Delay(
                                 Stage.APPLY,
                                 unapplied.age(
-                                        now.applied() < now.committed(), now.applied(), nowMillis)),
+                                        sample.applied() < sample.committed(),
+                                        sample.applied(),
+                                        nowMillis)),
                         new Delay(Stage.SERVE, blockedMillis),
                         new Delay(
                                 Stage.APPEND,
-                                unappended.age(awaitsAppend, now.appended(), nowMillis)),
+                                unappended.age(awaitsAppend, sample.appended(), nowMillis)),
                         new Delay(Stage.COMMIT, commitMillis));
         long longest = delays.stream().mapToLong(Delay::millis).max().orElseThrow();
         Delay cause =
@@ -60,7 +65,7 @@ final class PendingWork {
         return new Delay(cause.stage(), longest);
     }
 
-    /** Returns for how long commits have been so slow that requests time out before them. */
+    /** Returns how long commits have been slow enough for requests to time out. */
     long slowForMillis() {
         return slowCommits.lastedMillis();
     }

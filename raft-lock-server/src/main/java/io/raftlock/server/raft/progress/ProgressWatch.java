@@ -26,11 +26,12 @@ public final class ProgressWatch {
     /** How often to call {@link #check}. */
     public static final long INTERVAL_MILLIS = 200;
 
-    /** Work that is pending for this long makes a leader unavailable, and a follower behind. */
+    /** The delay at which a leader counts as unavailable, and a follower as behind. */
     static final long STALLED_MILLIS = 5_000;
 
     /**
-     * A pause of the whole process counts no more than this: the work may finish right after it.
+     * The most that a process pause adds to a delay, since the work may finish right after the
+     * pause.
      */
     private static final long MAX_STEP_MILLIS = 500;
 
@@ -72,12 +73,15 @@ public final class ProgressWatch {
         return obstacle;
     }
 
-    /** Returns the ids of the voters that answer, but are stalled or far behind. */
+    /** Returns the ids of the voters that are reachable, but are stalled or far behind. */
     public List<String> behind() {
         return behind;
     }
 
-    /** Returns the leader that the others name, while this node is too slow to know; else empty. */
+    /**
+     * Returns the leader reported by peers if this node is too slow to track it, or else an empty
+     * string.
+     */
     public String reportedLeader() {
         return reportedLeader;
     }
@@ -107,7 +111,8 @@ public final class ProgressWatch {
         List<Voter> all = new ArrayList<>(others);
         all.add(new Voter(nodeId, 0, Optional.of(own)));
         assess(all);
-        boolean isSlow = delay.millis() >= GiveWayRule.PATIENCE_MILLIS || behind.contains(nodeId);
+        boolean isSlow =
+                delay.millis() >= GiveWayRule.TOLERATED_DELAY_MILLIS || behind.contains(nodeId);
         reportedLeader = isSlow ? leaderNamedBy(others) : "";
     }
 
@@ -124,9 +129,9 @@ public final class ProgressWatch {
     }
 
     /**
-     * A transfer needs a working engine, and a successor that has the whole log. Failing that, the
-     * leader falls silent until the others have had time for an election. A follower that would
-     * have to give way does not run for election in the first place.
+     * Yields leadership if there is a successor. A transfer needs a working engine and an
+     * up-to-date successor, so as a fallback the leader goes silent for long enough to allow an
+     * election. A follower that would have to yield does not run for election in the first place.
      */
     private void giveWay(boolean isLeader, Delay delay, Optional<String> successor) {
         if (isLeader && successor.isPresent() && nowMillis >= withdrawUntilMillis) {
@@ -148,7 +153,7 @@ public final class ProgressWatch {
         if (!isStalled && delay.millis() >= STALLED_MILLIS) {
             isStalled = true;
             LOG.warn("this node is stalled: {}", delay.describe());
-        } else if (isStalled && delay.millis() < GiveWayRule.PATIENCE_MILLIS) {
+        } else if (isStalled && delay.millis() < GiveWayRule.TOLERATED_DELAY_MILLIS) {
             isStalled = false;
             LOG.info("this node is no longer stalled");
         }
@@ -187,7 +192,7 @@ public final class ProgressWatch {
     private void assess(List<Voter> all) {
         cluster.reach(all.stream().mapToLong(Voter::position).max().orElseThrow(), nowMillis);
         behind = all.stream().filter(this::isBehind).map(Voter::id).sorted().toList();
-        // A blocked engine may still claim to lead, but its successor is further on.
+        // A blocked engine may still claim to lead, but its successor has a higher log position.
         obstacle =
                 all.stream()
                         .filter(Voter::isLeader)

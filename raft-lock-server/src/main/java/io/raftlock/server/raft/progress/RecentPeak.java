@@ -2,7 +2,10 @@ package io.raftlock.server.raft.progress;
 
 import java.util.Arrays;
 
-/** The highest of the latest samples. A slow disk has no delay just after each sync. */
+/**
+ * The maximum of the most recent samples. A single sample would mislead, because even a slow disk
+ * shows no delay just after a sync.
+ */
 final class RecentPeak {
     private static final int SAMPLES = 10;
 

@@ -1,17 +1,21 @@
 package io.raftlock.server.raft.progress;
 
 /**
- * Measures a period in which commits take longer than clients wait. The log then keeps moving, but
- * mostly with retries, and no grant may reach anybody.
+ * Measures how long commits have been slower than the client timeout. The log still advances then,
+ * but mostly with retries, and clients may never receive their grants.
  */
 final class SlowCommits {
     /**
-     * A client leaves a silent leader after a sixth of its TTL, 1.7 s by default. Samples read low.
+     * Just below the time after which a client abandons a silent leader (a sixth of its TTL, 1.7 s
+     * by default), because sampling underestimates delays.
      */
     private static final long SLOW_MILLIS = 1_400;
 
-    /** Without a quick commit, the period outlasts the pauses between the retries of clients. */
-    private static final long MEMORY_MILLIS = 15_000;
+    /**
+     * How long a slow period persists unless a fast commit ends it. Longer than the pause between
+     * client retries.
+     */
+    private static final long LINGER_MILLIS = 15_000;
 
     private final RecentPeak recent = new RecentPeak();
     private long lastCommitted;
@@ -19,7 +23,7 @@ final class SlowCommits {
     private long firstMillis;
     private long lastMillis;
 
-    /** Takes the commit index, and the age of the first entry after it. */
+    /** Records the commit index and the age of the oldest uncommitted entry. */
     void observe(long committed, long ageMillis, long nowMillis) {
         boolean wasQuick = recent.with(ageMillis) < SLOW_MILLIS / 2 && committed != lastCommitted;
         lastCommitted = committed;
@@ -27,7 +31,7 @@ final class SlowCommits {
             firstMillis = isSlow ? firstMillis : nowMillis - ageMillis;
             lastMillis = nowMillis;
             isSlow = true;
-        } else if (wasQuick || nowMillis - lastMillis > MEMORY_MILLIS) {
+        } else if (wasQuick || nowMillis - lastMillis > LINGER_MILLIS) {
             isSlow = false;
         }
     }

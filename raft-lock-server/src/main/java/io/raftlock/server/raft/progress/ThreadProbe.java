@@ -3,7 +3,10 @@ package io.raftlock.server.raft.progress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Measures for how long a thread has not run a task that waits for it. Owned by the watch. */
+/**
+ * Measures how long a task posted to a thread waits to run. Owned by the {@link ProgressWatch}
+ * thread.
+ */
 final class ThreadProbe {
     private final Executor thread;
     private volatile boolean isWaiting;
@@ -13,7 +16,10 @@ final class ThreadProbe {
         this.thread = thread;
     }
 
-    /** Posts the next task only on a leader, so that the threads of followers can sleep. */
+    /**
+     * Returns how long the pending task has waited. Only a leader posts new tasks, so that
+     * followers' threads can sleep.
+     */
     long blockedMillis(boolean isLeader, long nowMillis) {
         if (isWaiting) {
             return nowMillis - postedMillis;

@@ -6,12 +6,15 @@ import java.util.TreeMap;
 
 /** Remembers when a log reached each position, in order to tell the age of a backlog. */
 final class Timeline {
-    /** With five samples a second, ages of up to 13 minutes are exact, and older ones too low. */
+    /**
+     * With five samples a second, ages of up to 13 minutes are exact, and greater ages are
+     * underestimated.
+     */
     private static final int MAX_MARKS = 4_096;
 
     private final NavigableMap<Long, Long> reachedMillis = new TreeMap<>();
 
-    /** Notes the end of the log, which may also move back. */
+    /** Records the last log index, which may decrease. */
     void reach(long index, long nowMillis) {
         reachedMillis.tailMap(index, false).clear();
         reachedMillis.putIfAbsent(index, nowMillis);
@@ -26,7 +29,10 @@ final class Timeline {
         return next == null ? 0 : Math.max(0, nowMillis - next.getValue());
     }
 
-    /** Notes the end of the log, forgets what is done, and returns the age of the rest. */
+    /**
+     * Records the last log index, forgets the entries up to {@code done}, and returns the age of
+     * the oldest remaining one.
+     */
     long backlogAge(long done, long end, long nowMillis) {
         reach(end, nowMillis);
         reachedMillis.headMap(done, true).clear();

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Another voter that answers pings.
  *
  * @param silentMillis the time since its last answer
- * @param report empty for an older version, which is assumed to be well
+ * @param report empty for an older version, which is assumed to be healthy
  */
 record Voter(String id, long silentMillis, Optional<PeerReport> report) {
     long delayMillis() {

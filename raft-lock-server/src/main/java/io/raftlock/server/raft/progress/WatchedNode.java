@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/** What the {@link ProgressWatch} needs of its node. No method may block or wait for a lock. */
+/** The node as seen by its {@link ProgressWatch}. No method may block or wait for a lock. */
 public interface WatchedNode {
     Sample sample();
 
@@ -19,7 +19,10 @@ public interface WatchedNode {
     /** Returns the threads without which a leader cannot serve. */
     List<Executor> servingThreads();
 
-    /** Returns why the node, as leader, would refuse new locks although it works; or empty. */
+    /**
+     * Returns why this node, as leader, would refuse new locks even without a stall, or an empty
+     * string.
+     */
     String refusal();
 
     /** Starts a leadership transfer. */

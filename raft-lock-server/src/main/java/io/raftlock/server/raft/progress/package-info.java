@@ -1,4 +1,4 @@
-/** Whether a node makes progress, and what follows if it does not: see docs/design.md. */
+/** Stall detection, and the handover of leadership by a stalled leader. See docs/design.md. */
 @NullMarked
 package io.raftlock.server.raft.progress;
 
