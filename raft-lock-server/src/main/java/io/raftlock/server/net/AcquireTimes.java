@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  * thread may ask when a wait began.
  */
 final class AcquireTimes {
-    /** When the acquires arrived that wait, by their numbers. */
+    /** The arrival times of waiting acquires, by session and request number. */
     private final Map<SessionId, Map<Long, Long>> arrivals = new ConcurrentHashMap<>();
 
     private final NodeClock clock;
@@ -48,9 +48,10 @@ final class AcquireTimes {
     }
 
     /**
-     * Returns when this leader first heard of a wait, or 0 if it has not.
+     * Returns the cluster time at which this leader first received a waiting acquire, or 0 if it
+     * never did.
      *
-     * @param clockMillis the cluster clock now
+     * @param clockMillis the current cluster time
      */
     long waitingSinceMillis(Claim wait, long clockMillis) {
         Long arrivalNanos = arrivals.getOrDefault(wait.session(), Map.of()).get(wait.number());

@@ -13,29 +13,38 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The table of {@link UncollectedAcquires}, by session and by deadline. Guarded by its owner. */
+/**
+ * The acquires that {@link UncollectedAcquires} tracks, indexed by session and by deadline. Guarded
+ * by that object's monitor.
+ */
 final class AcquireWatches {
     record AcquireId(SessionId session, long number) {
         static final Comparator<AcquireId> ORDER =
                 Comparator.comparing(AcquireId::session).thenComparingLong(AcquireId::number);
     }
 
-    /** What a caller can know of the grant. */
+    /** Whether a caller may have seen the grant. */
     enum Visibility {
         UNREPORTED,
         MAYBE_REPORTED,
         HIDDEN
     }
 
-    /** One acquire. */
+    /** A tracked acquire. */
     static final class Watch {
         final AcquireId key;
         Visibility visibility;
 
-        /** Whether it keeps its place for a while after its caller has left. */
+        /**
+         * Whether the acquire keeps its place for the reconnect grace period after its caller
+         * leaves.
+         */
         boolean hasGrace = true;
 
-        /** The gateways at which a caller waits: several while a repeat overlaps an attempt. */
+        /**
+         * The gateways at which a caller is waiting. There can be several while a retry overlaps an
+         * earlier attempt.
+         */
         private final List<ClientConnection> gateways = new ArrayList<>(1);
 
         private long deadlineNanos;
@@ -58,7 +67,7 @@ final class AcquireWatches {
         }
 
         List<ClientConnection> gateways() {
-            gateways.removeIf(each -> each.isClosed() || !each.speaksFor(key.session));
+            gateways.removeIf(each -> each.isClosed() || !each.isAttachedTo(key.session));
             return List.copyOf(gateways);
         }
 
@@ -75,7 +84,10 @@ final class AcquireWatches {
         return byKey.get(key);
     }
 
-    /** Returns the watch, which is new if there was none. A new one needs a deadline. */
+    /**
+     * Returns the watch for the key, creating it if absent. The caller must set the deadline of a
+     * new watch.
+     */
     Watch add(AcquireId key, Visibility visibility) {
         return byKey.computeIfAbsent(key, any -> new Watch(key, visibility));
     }

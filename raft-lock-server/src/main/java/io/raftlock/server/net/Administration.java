@@ -8,13 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/** Answers the requests of operators. For use by any thread; never blocks. */
+/** Handles administrative requests. For use by any thread; never blocks. */
 public interface Administration {
-    /** Returns why the secret does not make its sender an administrator, or null if it does. */
+    /** Returns a refusal if the admin secret is not accepted, or null if it is. */
     default Response.@Nullable Refused objectionTo(String adminSecret) {
         return new Response.Refused(ErrorCode.DENIED, "this node has no administrators");
     }
 
-    /** Answers the request of somebody who may ask it. Later, on any thread. */
+    /**
+     * Handles a request that is already authorized. The response may be delivered later, on any
+     * thread.
+     */
     void handle(Request request, Consumer<Response> answer);
 }

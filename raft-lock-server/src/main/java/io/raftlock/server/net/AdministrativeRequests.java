@@ -25,15 +25,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Serves administrators and those who may free a lock, and nobody else. For use by any thread. */
+/**
+ * Authorizes and serves the requests that need the right to administer the cluster or to free a
+ * lock. For use by any thread.
+ */
 final class AdministrativeRequests {
-    /** Users in one answer: they have to fit into a frame. */
+    /** The maximum number of users in a response, which must fit in one frame. */
     private static final int MAX_USERS = 500;
 
     private static final int MAX_USERS_BYTES = 60_000;
     private static final int FIXED_BYTES = 5;
 
-    /** Quotas in one answer: with the longest names they fit into a frame. */
+    /**
+     * The maximum number of quotas in a response. They fit in one frame even with the longest
+     * names.
+     */
     private static final int MAX_QUOTAS = 50;
 
     static final SessionId ANY_SESSION = new SessionId(0);
@@ -76,12 +82,12 @@ final class AdministrativeRequests {
             Request.ForceRelease force,
             SessionId session) {
         LockName name = force.name();
-        // A set is held as a whole or not at all.
+        // Freeing one lock of a set frees them all.
         List<LockName> freed =
                 log.read(state -> state.oldestHold(name))
                         .map(hold -> hold.claim().lock().names())
                         .orElse(List.of(name));
-        Supplier<String> whyNot =
+        Supplier<String> denialMessage =
                 () ->
                         RefusalText.mayNot(
                                 from.caller().name(),
@@ -96,7 +102,7 @@ final class AdministrativeRequests {
                 from,
                 frame,
                 freed,
-                whyNot,
+                denialMessage,
                 call ->
                         call.propose(
                                 call.attributed(command, force.reason()),
@@ -105,7 +111,7 @@ final class AdministrativeRequests {
 
     void forceDelete(ClientConnection from, RequestFrame frame, Request.ForceDelete delete) {
         Caller caller = from.caller();
-        Supplier<String> whyNot =
+        Supplier<String> denialMessage =
                 () ->
                         RefusalText.mayNot(
                                 caller.name(),
@@ -113,20 +119,22 @@ final class AdministrativeRequests {
                                 delete.names().stream()
                                         .filter(name -> !mayFree(caller, name))
                                         .toList());
-        admit(from, frame, delete.names(), whyNot, call -> call.delete(delete));
+        admit(from, frame, delete.names(), denialMessage, call -> call.delete(delete));
     }
 
     /**
-     * Serves a request whose caller has the right or the secret, and denies any other.
+     * Serves the request if the caller has the required right or the admin secret, and denies it
+     * otherwise.
      *
-     * @param freed the names that it takes from others; if none, it needs an administrator
-     * @param whyNot explains the denial to a user
+     * @param freed the locks that the request frees or deletes; if empty, the caller must be an
+     *     administrator
+     * @param denialMessage explains the denial to a caller with user credentials
      */
     private void admit(
             ClientConnection from,
             RequestFrame frame,
             List<LockName> freed,
-            Supplier<String> whyNot,
+            Supplier<String> denialMessage,
             Consumer<Call> serve) {
         Caller caller = from.caller();
         long callId = frame.callId();
@@ -144,12 +152,12 @@ final class AdministrativeRequests {
         if (objection == null) {
             serve.accept(new Call(from, callId, Permissions.BY_SECRET.name()));
         } else if ((isUser || !freed.isEmpty()) && !log.isLeading()) {
-            // Only the leader knows for sure what users may do.
+            // Only the leader is sure to have the current rights.
             from.send(callId, answers.notLeader());
         } else {
             from.send(
                     callId,
-                    permissions.denied(caller, isUser ? whyNot.get() : objection.message()));
+                    permissions.denied(caller, isUser ? denialMessage.get() : objection.message()));
         }
     }
 
@@ -157,26 +165,26 @@ final class AdministrativeRequests {
         return permissions.allows(caller, Right.Action.FREE, name.value());
     }
 
-    /** A request that is allowed. */
+    /** An authorized request. */
     final class Call {
         private final ClientConnection from;
         private final long id;
 
-        /** The name of who asks. */
-        private final String by;
+        /** The name to which the audit log and the history attribute the request. */
+        private final String actor;
 
-        private Call(ClientConnection from, long id, String by) {
+        private Call(ClientConnection from, long id, String actor) {
             this.from = from;
             this.id = id;
-            this.by = by;
+            this.actor = actor;
         }
 
         /**
-         * Takes the command through the log, and answers with its outcome.
+         * Proposes the command and responds with its outcome.
          *
-         * @param act for the audit log, in the past tense
+         * @param action a past-tense description for the audit log
          */
-        void propose(Command command, String act) {
+        void propose(Command command, String action) {
             if (!canPropose(command)) {
                 return;
             }
@@ -190,18 +198,18 @@ final class AdministrativeRequests {
                             return;
                         }
                         if (verdict instanceof Verdict.Unknown) {
-                            audit("may have " + act);
+                            audit("may have " + action);
                         } else if (verdict instanceof Verdict.Done done
                                 && !(done.outcome() instanceof Outcome.Refused)) {
-                            audit(act);
+                            audit(action);
                         }
                         answers.answer(from, id, 0, verdict);
                     });
         }
 
-        /** Adds the caller and the reason for the history, if all members can read that. */
+        /** Attaches the actor and the reason for the history, if the log format supports it. */
         Command attributed(Command command, String reason) {
-            Command attributed = new Command.Attributed(by, reason, command);
+            Command attributed = new Command.Attributed(actor, reason, command);
             return format.includes(attributed.requiredFormat()) ? attributed : command;
         }
 
@@ -214,10 +222,8 @@ final class AdministrativeRequests {
                     AuditText.of(change));
         }
 
-        /**
-         * Leaves a request that concerns the nodes, not the locks, to the {@link Administration}.
-         */
-        void pass(Request request) {
+        /** Delegates a request about nodes, rather than locks, to the {@link Administration}. */
+        void delegate(Request request) {
             administration.handle(
                     request,
                     response -> {
@@ -237,7 +243,10 @@ final class AdministrativeRequests {
             }
         }
 
-        /** A member that is down may be coming back with the old release, whatever it said last. */
+        /**
+         * Raises the log format if all members are reachable and support it. A member that is down
+         * may restart with the old release, whatever it last reported.
+         */
         private void raiseFormat(int newest, Response cluster) {
             List<String> down =
                     cluster instanceof Response.ClusterView view
@@ -281,7 +290,7 @@ final class AdministrativeRequests {
                         attributed(closing.get(), end.reason()),
                         "ended the session " + session + because(end.reason()));
             } else {
-                // Another node may lead and have the session.
+                // A newer leader may know the session, so confirm leadership first.
                 log.confirmLeadership(
                         confirmed ->
                                 answer(
@@ -323,7 +332,7 @@ final class AdministrativeRequests {
             }
         }
 
-        /** Whether the command can be proposed; if not, it says why. */
+        /** Returns whether the command can be proposed, and sends a refusal if not. */
         private boolean canPropose(Command command) {
             Response objection =
                     log.isLeading() ? format.objectionTo(command) : answers.notLeader();
@@ -337,12 +346,14 @@ final class AdministrativeRequests {
             from.send(id, response);
         }
 
-        private void audit(String act) {
-            permissions.audit().done(by, from.caller(), act);
+        private void audit(String action) {
+            permissions.audit().done(actor, from.caller(), action);
         }
     }
 
-    /** Leaves out the quotas that a client of that version cannot read. */
+    /**
+     * Returns a page of quotas, omitting those that the client's protocol version cannot decode.
+     */
     private Response quotas(int skip, int version) {
         List<QuotaUsage> counted =
                 log.read(
@@ -366,7 +377,7 @@ final class AdministrativeRequests {
                         .toList());
     }
 
-    /** Returns the next users that fit into an answer. */
+    /** Returns as many users after the given name as fit in one response. */
     private Response.Users users(String after) {
         List<Response.User> users = new ArrayList<>();
         int bytes = 0;

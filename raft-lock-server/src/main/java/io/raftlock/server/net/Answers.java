@@ -66,13 +66,13 @@ final class Answers {
         }
     }
 
-    /** Adds an answer for the next flush. For the apply thread. */
+    /** Queues a response for the next flush. Must be called on the apply thread. */
     void add(ClientConnection to, long callId, Response response) {
         to.add(new ResponseFrame(callId, response));
         flushes.add(to);
     }
 
-    /** Answers from the state, and adds the members if the client asks for them. */
+    /** Builds a response from the state, and includes the member list if the client needs it. */
     ResponseFrame fromState(RequestFrame to, Function<LockStateMachine, Response> response) {
         return log.read(
                 state ->
@@ -82,7 +82,9 @@ final class Answers {
                                 NewMembers.of(state.membership(), to.knownMembers())));
     }
 
-    /** Answers a keep-alive that is confirmed, with all that its client may have missed. */
+    /**
+     * Responds to a confirmed keep-alive, including any updates that the client may have missed.
+     */
     void keptAlive(ClientConnection to, RequestFrame frame, Request.KeepAlive request) {
         to.send(fromState(frame, state -> keptAlive(to, state, request)));
     }
@@ -92,7 +94,7 @@ final class Answers {
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> gone = new ArrayList<>();
         for (long number : request.pending()) {
-            ClaimState claim = uncollected.askedAbout(to, state, request.session(), number);
+            ClaimState claim = uncollected.polled(to, state, request.session(), number);
             if (claim instanceof ClaimState.Holding holding) {
                 grants.add(
                         new Response.Grant(
@@ -103,10 +105,10 @@ final class Answers {
         }
         long clockMillis = clock.clusterMillis();
         List<Response.Recall> recalled = new ArrayList<>();
-        boolean isOld = OlderVersions.isFirst(to);
+        boolean isOld = OlderVersions.isVersion1(to);
         for (Recall recall : recalls(state, request, clockMillis)) {
             if (recall.isEnforced() && isOld) {
-                // Such a client looks for its waits alone among those that are gone.
+                // A version 1 client checks the gone list only for its waits, not for its holds.
                 Response ended =
                         new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
                 to.add(new ResponseFrame(ResponseFrame.PUSH, ended));
@@ -120,7 +122,8 @@ final class Answers {
     }
 
     /**
-     * Returns a page of the session's recalls, and those of the holds that an HTTP caller names.
+     * Returns a page of the session's recalls, plus the recalls of any holds that an HTTP caller
+     * has listed.
      */
     private Set<Recall> recalls(LockStateMachine state, Request.KeepAlive request, long turn) {
         Set<Recall> recalls =
@@ -141,7 +144,8 @@ final class Answers {
     }
 
     /**
-     * Pushes a session's recalls to its new connection, if one keep-alive cannot repeat them all.
+     * Pushes a session's recalls to its new connection if they do not all fit in one keep-alive
+     * response.
      */
     void repeatRecalls(ClientConnection to, SessionId session) {
         List<Recall> open =
@@ -149,7 +153,7 @@ final class Answers {
                         .filter(recall -> !recall.isEnforced())
                         .toList();
         int pageSize = facts.limits().recallsPerKeepAlive();
-        if (open.size() <= pageSize || OlderVersions.isFirst(to)) {
+        if (open.size() <= pageSize || OlderVersions.isVersion1(to)) {
             return;
         }
         for (int from = 0; from < open.size(); from += pageSize) {

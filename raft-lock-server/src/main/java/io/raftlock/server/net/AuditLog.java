@@ -10,17 +10,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lines for all that was denied and all that administrators did: who, from where, what. For use by
+ * Logs denied requests and administrative actions, with the caller's name and address. For use by
  * any thread.
  */
 final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftlock.audit");
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Refusals of one user that get a line, in a minute. */
+    /** The maximum number of denials logged per user per minute. */
     static final int MAX_LINES = 100;
 
-    /** Strangers choose their names, so all names after these share one count. */
+    /**
+     * The number of names counted separately. Further names share one counter, because
+     * unauthenticated callers can choose any name.
+     */
     private static final int MAX_NAMES = 100;
 
     private static final String OTHERS = "";
@@ -29,19 +32,21 @@ final class AuditLog {
     private long minuteBeganNanos = System.nanoTime();
 
     /**
-     * @param by name of the user, or what else showed that the caller may do that
+     * Logs an administrative action.
+     *
+     * @param actor the name of the user, or of the credential that authorized the action
      */
-    void done(String by, Caller caller, String what) {
-        LOG.info("{} from {}: {}", OneLine.of(by), caller.address(), OneLine.of(what));
+    void done(String actor, Caller caller, String action) {
+        LOG.info("{} from {}: {}", OneLine.of(actor), caller.address(), OneLine.of(action));
     }
 
-    void denied(Caller to, String why) {
-        int count = count(to.name(), System.nanoTime());
+    void denied(Caller caller, String why) {
+        int count = count(caller.name(), System.nanoTime());
         if (count <= MAX_LINES) {
             LOG.warn(
                     "denied {} from {}: {}{}",
-                    OneLine.of(to.name()),
-                    to.address(),
+                    OneLine.of(caller.name()),
+                    caller.address(),
                     OneLine.of(why),
                     count < MAX_LINES ? "" : "; further refusals in this minute are not logged");
         }

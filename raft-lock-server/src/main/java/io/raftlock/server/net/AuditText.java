@@ -10,7 +10,7 @@ import io.raftlock.protocol.UserChange;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What operators did, in the words of the audit log. */
+/** Describes administrative actions for the audit log. */
 final class AuditText {
     private AuditText() {}
 
@@ -26,7 +26,10 @@ final class AuditText {
                         because(force.reason()));
     }
 
-    /** Returns what a request to the {@link Administration} did, if it is worth a line. */
+    /**
+     * Describes what a request to the {@link Administration} did, or returns empty if it is not
+     * audited.
+     */
     static Optional<String> of(Request request, Response response) {
         if (request instanceof Request.ChangeMembership change
                 && response instanceof Response.ChangeAccepted) {

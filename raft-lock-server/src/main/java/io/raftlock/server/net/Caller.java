@@ -7,12 +7,12 @@ import io.raftlock.server.lock.User;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is at the other end of a connection, as far as it has shown.
+ * The address and credentials presented by the remote end of a connection.
  *
- * @param address from which it came
- * @param certificateName common name in the certificate that it has shown, or empty
- * @param loginName as whom it asks by a secret, or empty
- * @param secretHash of that secret, which is not kept
+ * @param address the remote address
+ * @param certificateName the common name of the client certificate, or empty
+ * @param loginName the user name sent with a secret, or empty
+ * @param secretHash the hash of that secret; the secret itself is not kept
  */
 record Caller(String address, String certificateName, String loginName, String secretHash) {
 
@@ -24,10 +24,10 @@ record Caller(String address, String certificateName, String loginName, String s
     }
 
     /**
-     * Returns the user that it is now, or null if it is none. To be asked for each request, as
-     * users change.
+     * Returns the user that the credentials identify, or null if there is none. Must be called for
+     * each request, because users can change.
      */
-    @Nullable User in(Access access) {
+    @Nullable User authenticate(Access access) {
         if (!access.isOn()) {
             return User.ANYONE;
         }
@@ -47,7 +47,7 @@ record Caller(String address, String certificateName, String loginName, String s
         return hasSecret() || !certificateName.isEmpty();
     }
 
-    /** Returns the name that it goes by, for people. */
+    /** Returns the caller's name for logs and messages. */
     String name() {
         if (hasSecret()) {
             return loginName;
@@ -55,8 +55,8 @@ record Caller(String address, String certificateName, String loginName, String s
         return certificateName.isEmpty() ? User.ANYONE.name() : certificateName;
     }
 
-    /** Explains why it is no user. */
-    String objection() {
+    /** Explains why authentication failed. */
+    String authenticationFailure() {
         if (hasSecret()) {
             return "authentication failed for the user \"%s\": check the name and the secret, or renew the secret"
                     .formatted(loginName);

@@ -3,32 +3,32 @@ package io.raftlock.server.net;
 import io.raftlock.protocol.ResponseFrame;
 
 /**
- * What carries a {@link ClientConnection}: a socket with its event loop, or a simulated one. For
- * use by any thread.
+ * The transport of a {@link ClientConnection}: a socket and its event loop, or a simulation of
+ * them. For use by any thread.
  */
 public interface ClientChannel {
     /** Returns the address of the client, for logs. */
     String address();
 
-    /** Returns the common name in the client's verified certificate, or an empty text. */
+    /** Returns the common name in the client's verified certificate, or an empty string. */
     String certificateName();
 
-    /** Adds a frame, which goes out with the next flush. */
+    /** Queues a frame for the next flush. */
     void add(ResponseFrame frame);
 
-    /** Has the event loop write the frames that were added. */
+    /** Asks the event loop to write the queued frames. */
     void flush();
 
-    /** Writes the frames that were added, on this thread. */
+    /** Writes the queued frames on the calling thread. */
     void flushNow();
 
-    /** Returns how many answers, not counting pushes, have been written. May wrap around. */
+    /** Returns the number of responses written, excluding pushes. The count may wrap around. */
     int answersWritten();
 
     /**
-     * Runs the task on the event loop, unless the node stops before.
+     * Schedules the task on the event loop. It does not run if the node stops first.
      *
-     * @return cancels the task
+     * @return an action that cancels the task
      */
     Runnable schedule(Runnable task, long delayMillis);
 

@@ -13,19 +13,24 @@ import io.raftlock.server.session.NodeClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol on one client's connection. Its fields belong to its event loop, but for the session
- * it speaks for, which the apply thread sets when it has opened one.
+ * The protocol state of one client connection. Owned by its event loop, except for the attached
+ * session, which the apply thread sets after opening a session.
  */
 public final class ClientConnection {
     private static final long HELLO_MILLIS = 10_000;
 
-    /** A connection without a session is closed when it is silent between two such checks. */
+    /**
+     * The interval between idle checks. A connection without a session is closed after a full
+     * interval of silence.
+     */
     private static final long IDLE_CHECK_MILLIS = 5 * 60_000;
 
-    /** Leaves time for a refusal to arrive. */
+    /** The delay before closing a refused connection, so that the refusal can arrive. */
     private static final long CLOSE_DELAY_MILLIS = 1_000;
 
-    /** In which a client that lost its session opens another, if it needs one. */
+    /**
+     * How long a client whose session has expired has to open another before it is disconnected.
+     */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
     private record Attachment(SessionId session, SessionLine line) {}
@@ -41,10 +46,10 @@ public final class ClientConnection {
 
     private volatile int version = ProtocolLimits.VERSION;
 
-    /** Cancels the timer that waits for Hello, and then checks whether the connection is idle. */
+    /** Cancels the current timer: first the Hello timeout, later the idle check. */
     private Runnable cancelTimer;
 
-    private boolean wasHeard;
+    private boolean activeSinceIdleCheck;
     private boolean greeted;
     private int requestsReceived;
     private volatile @Nullable Attachment attachment;
@@ -70,12 +75,12 @@ public final class ClientConnection {
         return caller;
     }
 
-    /** The version of the protocol that both sides have agreed on. */
+    /** Returns the negotiated protocol version. */
     int version() {
         return version;
     }
 
-    /** Runs the task on the event loop, unless the node stops before. */
+    /** Schedules the task on the event loop. It does not run if the node stops first. */
     void schedule(Runnable task, long delayMillis) {
         channel.schedule(task, delayMillis);
     }
@@ -84,7 +89,7 @@ public final class ClientConnection {
         channel.close();
     }
 
-    /** Adds a frame, which goes out with the next flush. */
+    /** Queues a frame for the next flush. */
     void add(ResponseFrame frame) {
         channel.add(OlderVersions.adapt(version, frame));
     }
@@ -93,7 +98,7 @@ public final class ClientConnection {
         channel.flush();
     }
 
-    /** As {@link #flush}, by this thread. */
+    /** Like {@link #flush}, but writes on the calling thread. */
     void flushNow() {
         channel.flushNow();
     }
@@ -111,17 +116,18 @@ public final class ClientConnection {
         flush();
     }
 
-    /** Speaks for that session from now on, and for no other. */
+    /** Attaches this connection to the session, replacing any previous attachment. */
     void attached(SessionId session, SessionLine line) {
         identified.run();
         Attachment former = attachment;
         attachment = new Attachment(session, line);
         if (former != null && former.line() != line) {
-            // A push names no session: the client would take one of the former for one of this.
+            // Pushes carry no session id, so the client would attribute the old session's pushes to
+            // the new one.
             former.line().disconnect(this);
         }
         if (isClosed) {
-            // A request of it was under way in the log.
+            // The connection was closed while its request was being committed.
             line.disconnect(this);
         }
     }
@@ -134,21 +140,21 @@ public final class ClientConnection {
         attachment = null;
     }
 
-    boolean speaksFor(SessionId session) {
+    boolean isAttachedTo(SessionId session) {
         Attachment current = attachment;
         return current != null && current.session().equals(session);
     }
 
     /**
-     * The session has ended, for it was not heard. If it is not heard now either, nobody is there
-     * any more: the connection of a machine that is gone would stay for a quarter of an hour, as
-     * the push that tells of the end is never acknowledged.
+     * Closes the connection unless the client soon replaces its expired session. Otherwise a
+     * connection to a dead host would linger for 15 minutes, because the push that announces the
+     * expiry is never acknowledged.
      */
     void sessionExpired(SessionId session) {
-        if (speaksFor(session)) {
+        if (isAttachedTo(session)) {
             schedule(
                     () -> {
-                        if (speaksFor(session)) {
+                        if (isAttachedTo(session)) {
                             close();
                         }
                     },
@@ -156,7 +162,7 @@ public final class ClientConnection {
         }
     }
 
-    /** This node leads no more: what comes next on this connection cannot be for it. */
+    /** Detaches the session and redirects the client, because this node is no longer the leader. */
     void leaderLost(String leaderAddress) {
         detached();
         send(ResponseFrame.PUSH, new Response.NotLeader(leaderAddress));
@@ -164,9 +170,9 @@ public final class ClientConnection {
 
     // -- on the event loop
 
-    /** The channel has been closed, by either side. */
+    /** Called when either side has closed the channel. */
     public void closed() {
-        // A timer that stayed would keep the connection in memory.
+        // A pending timer would keep the connection in memory.
         cancelTimer.run();
         isClosed = true;
         Attachment last = attachment;
@@ -177,12 +183,12 @@ public final class ClientConnection {
     }
 
     /**
-     * Handles a request. What it proposes may wait for {@link #allRead}.
+     * Handles a request. Its commands may be buffered until {@link #allRead}.
      *
-     * @throws ProtocolException if the first one is not Hello
+     * @throws ProtocolException if the first request is not Hello
      */
     public void received(RequestFrame frame) {
-        wasHeard = true;
+        activeSinceIdleCheck = true;
         Attachment current = attachment;
         if (current != null) {
             current.line().heard(this, clock.leaderNanos());
@@ -209,7 +215,7 @@ public final class ClientConnection {
         send(frame.callId(), new Response.Refused(code, message));
     }
 
-    /** No further request is at hand. */
+    /** Called when all requests received so far have been read. */
     public void allRead() {
         router.allRead();
     }
@@ -220,7 +226,7 @@ public final class ClientConnection {
         }
         greeted = true;
         cancelTimer.run();
-        watchForIdleness();
+        scheduleIdleCheck();
         int common = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
         if (ProtocolLimits.VERSION <= common && hello.minVersion() <= common) {
             version = common;
@@ -247,22 +253,24 @@ public final class ClientConnection {
         }
     }
 
-    private void watchForIdleness() {
-        wasHeard = false;
+    private void scheduleIdleCheck() {
+        activeSinceIdleCheck = false;
         cancelTimer = channel.schedule(this::closeIfIdle, IDLE_CHECK_MILLIS);
     }
 
-    /** A session may be silent for as long as its TTL allows. */
+    /**
+     * Closes a silent connection unless it has a session, which may stay silent for its whole TTL.
+     */
     private void closeIfIdle() {
         Attachment current = attachment;
         boolean hasSession =
                 current != null
                         && current.line().connection() == this
                         && router.isOpen(current.session(), current.line());
-        if (!wasHeard && !hasSession) {
+        if (!activeSinceIdleCheck && !hasSession) {
             close();
         } else {
-            watchForIdleness();
+            scheduleIdleCheck();
         }
     }
 }

@@ -79,14 +79,17 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
         } else if (reason instanceof ProtocolException) {
             closeMalformed(ctx, "a frame is not valid: %.200s".formatted(reason.getMessage()));
         } else if (cause instanceof IOException) {
-            // Nothing to report: it happens to every client that dies.
+            // Not logged: this happens whenever a client dies.
             ctx.close();
         } else {
             CLOSED.close(ctx.channel(), cause.toString());
         }
     }
 
-    /** The refusal is a push, as the frame may have no call id. */
+    /**
+     * Sends a refusal and closes the connection. The refusal is a push, because a malformed frame
+     * may have no call id.
+     */
     private void closeMalformed(ChannelHandlerContext ctx, String why) {
         if (connection != null) {
             Response refusal = new Response.Refused(ErrorCode.MALFORMED, why);

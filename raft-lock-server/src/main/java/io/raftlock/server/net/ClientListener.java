@@ -30,15 +30,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The port for clients. Bound first, so that a port in use is found before anything is written. */
+/**
+ * Listens on the client port. The port is bound first, so that a conflict is detected before the
+ * node writes anything.
+ */
 public final class ClientListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
-    /** Reading requests is quick: more threads would only wake up for fewer requests each. */
+    /** Reading requests is cheap: more threads would only mean fewer requests per wake-up. */
     private static final int IO_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
-    /** Connections beyond the limit that are told so at one time. Others are just closed. */
+    /**
+     * How many excess connections may wait for a refusal at once. Further ones are closed without a
+     * response.
+     */
     static final int MAX_REFUSING = 64;
 
     private static final WriteBufferWaterMark UNREAD_ANSWERS =
@@ -60,7 +66,9 @@ public final class ClientListener implements AutoCloseable {
     private @Nullable Channel listening;
 
     /**
-     * @param tls null for a port without it
+     * Creates a listener that is not yet bound.
+     *
+     * @param tls the port's TLS configuration, or null for plaintext
      */
     public ClientListener(int maxConnections, @Nullable TlsPort tls) {
         this.maxConnections = maxConnections;
@@ -113,26 +121,29 @@ public final class ClientListener implements AutoCloseable {
         return threads;
     }
 
-    /** Returns how many connections are open. For any thread. */
+    /** Returns how many connections are open. For use by any thread. */
     public int openConnections() {
         return limit.count();
     }
 
-    /** Counts all connections since the start, including refused ones. For any thread. */
+    /**
+     * Returns the number of connections since startup, including refused ones. For use by any
+     * thread.
+     */
     public long acceptedConnections() {
         return accepted.get();
     }
 
-    /** Counts the requests refused with BUSY since the start. For any thread. */
+    /** Returns the number of requests refused with BUSY since startup. For use by any thread. */
     public long refusedBusy() {
         return refusedBusy.get();
     }
 
     /**
-     * Serves a connection from inside this process, for a caller whom another port has let in. To
-     * be called on the channel's event loop, before it is active.
+     * Serves an in-process connection on behalf of a gateway's caller. Must be called on the
+     * channel's event loop, before the channel is active.
      *
-     * @param certificateName common name in the caller's verified certificate, or empty
+     * @param certificateName the common name of the caller's verified certificate, or empty
      */
     public void adopt(Channel channel, String address, String certificateName) {
         channel.attr(Origin.FORWARDED).set(new Origin(address, certificateName));
@@ -172,7 +183,7 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** Counts the connection until it is closed, unless all places are taken. */
+    /** Reserves a refusal slot until the connection closes, or returns false if none is free. */
     private boolean mayAwaitRefusal(Channel channel) {
         if (refusing.getAndUpdate(count -> Math.min(count + 1, MAX_REFUSING)) == MAX_REFUSING) {
             return false;

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Holds connections and requests against their quotas: only the leader knows of them. For use by
- * any thread; connections are counted under its monitor.
+ * Enforces the quotas on connections and in-flight requests, which only the leader can count. For
+ * use by any thread; connection counts are guarded by this object's monitor.
  */
 final class ClientQuotas {
-    /** What one client uses. */
+    /** The usage of one client. */
     static final class Client {
         private final String name;
         private final AtomicInteger requests = new AtomicInteger();
@@ -25,14 +25,14 @@ final class ClientQuotas {
             this.name = name;
         }
 
-        /** Ends what {@link ClientQuotas#beginRequest} has begun. */
+        /** Ends a request counted by {@link ClientQuotas#beginRequest}. */
         void requestEnded() {
             requests.decrementAndGet();
         }
     }
 
-    /** Has the connections that are not counted. */
-    private final Client nobody = new Client("");
+    /** The placeholder for connections that are not counted against any client. */
+    private final Client unassigned = new Client("");
 
     private final Map<String, Client> byName = new HashMap<>();
     private final Map<ClientConnection, Client> byConnection = new ConcurrentHashMap<>();
@@ -43,15 +43,15 @@ final class ClientQuotas {
     }
 
     void opened(ClientConnection connection) {
-        byConnection.put(connection, nobody);
+        byConnection.put(connection, unassigned);
     }
 
     synchronized void closed(ClientConnection connection) {
-        leave(byConnection.remove(connection));
+        removeConnection(byConnection.remove(connection));
     }
 
-    private void leave(@Nullable Client client) {
-        if (client != null && client != nobody) {
+    private void removeConnection(@Nullable Client client) {
+        if (client != null && client != unassigned) {
             client.connections--;
             if (client.connections == 0) {
                 byName.remove(client.name);
@@ -59,7 +59,10 @@ final class ClientQuotas {
         }
     }
 
-    /** Counts the connection of a new session, or returns why its client may not have it. */
+    /**
+     * Counts the connection of a new session. Returns null on success, or the reason if it would
+     * exceed the quota.
+     */
     synchronized @Nullable String admit(ClientConnection connection, String name) {
         String objection = objectionTo(connection, name);
         if (objection == null) {
@@ -72,8 +75,8 @@ final class ClientQuotas {
      * Counts a new connection of an open session. It is never refused, or the session would lose
      * its locks.
      *
-     * @param former of that session, which may be half open. It is closed if there is no room for
-     *     both
+     * @param former the session's previous connection, which may be half-open; closed if the quota
+     *     does not allow both
      */
     synchronized void readmit(
             ClientConnection connection, String name, @Nullable ClientConnection former) {
@@ -95,19 +98,22 @@ final class ClientQuotas {
     }
 
     private void count(ClientConnection connection, String name) {
-        // Unless it has been closed meanwhile.
+        // The connection may have been closed in the meantime.
         if (byConnection.containsKey(connection)) {
             Client client = byName.computeIfAbsent(name, Client::new);
             client.connections++;
-            leave(byConnection.put(connection, client));
+            removeConnection(byConnection.put(connection, client));
         }
     }
 
     Client of(ClientConnection connection) {
-        return byConnection.getOrDefault(connection, nobody);
+        return byConnection.getOrDefault(connection, unassigned);
     }
 
-    /** Counts a request, or returns why the client may not have another one under way. */
+    /**
+     * Counts an in-flight request. Returns null on success, or the reason if it would exceed the
+     * quota.
+     */
     @Nullable String beginRequest(Client client) {
         int requests = client.requests.incrementAndGet();
         QuotaTable quotas = table;
@@ -122,7 +128,7 @@ final class ClientQuotas {
         return objection;
     }
 
-    /** Returns how much of the quota is in use; 0 of what the state machine counts. */
+    /** Returns the usage of the quota, or 0 for resources that the state machine counts. */
     synchronized int used(Quota quota) {
         Client client = byName.get(quota.name());
         if (client == null) {

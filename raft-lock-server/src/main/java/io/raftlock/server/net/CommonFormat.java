@@ -12,28 +12,33 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
-/** Which commands all members are known to read. For use by any thread. */
+/** Tracks the newest log format that all members can read. For use by any thread. */
 final class CommonFormat {
-    /** After the first start of a cluster, its leader needs a moment to hear what all can read. */
-    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /**
+     * The time allowed for a new leader to learn which formats the members support, as it must when
+     * a cluster first starts.
+     */
+    private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicatedLog log;
     private final NodeClock clock;
 
-    /** Since when this node leads, for all that is known; long ago at first. */
-    private volatile long leadsSinceNanos;
+    /**
+     * When this node last became the leader. The initial value lies outside the discovery period.
+     */
+    private volatile long leaderSinceNanos;
 
-    /** The newest format that all members are known to read. It only rises. */
+    /** The newest format that all members are known to support. Never decreases. */
     private volatile int known = Snapshot.FIRST_FORMAT;
 
     CommonFormat(ReplicatedLog log, NodeClock clock) {
         this.log = log;
         this.clock = clock;
-        leadsSinceNanos = clock.nanos() - SEARCH_NANOS;
+        leaderSinceNanos = clock.nanos() - DISCOVERY_NANOS;
     }
 
     void leaderStarted() {
-        leadsSinceNanos = clock.nanos();
+        leaderSinceNanos = clock.nanos();
     }
 
     boolean includes(int format) {
@@ -53,7 +58,7 @@ final class CommonFormat {
         if (includes(format)) {
             return null;
         }
-        return clock.nanos() - leadsSinceNanos < SEARCH_NANOS
+        return clock.nanos() - leaderSinceNanos < DISCOVERY_NANOS
                 ? new Response.Refused(ErrorCode.BUSY, RefusalText.FORMAT_UNKNOWN)
                 : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }

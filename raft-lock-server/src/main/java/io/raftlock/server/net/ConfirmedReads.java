@@ -14,19 +14,22 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Linearizable reads that share confirmations of leadership. A read joins the next confirmation,
- * never the one in flight, which may have begun before it arrived. For use by any thread.
+ * Batches linearizable reads so that they share a leadership confirmation. A read joins the next
+ * confirmation, never the one in flight, which may have started before the read arrived. For use by
+ * any thread.
  */
 final class ConfirmedReads {
     private static final int MAX_WAITING = 65_536;
 
     /**
-     * @param question returns null if it is answered in another way
+     * A pending read.
+     *
+     * @param query computes the response, or returns null if it has arranged another way to respond
      */
     record Read(
             ClientConnection from,
             long callId,
-            Function<LockStateMachine, @Nullable Response> question) {}
+            Function<LockStateMachine, @Nullable Response> query) {}
 
     private final ReplicatedLog log;
     private final Answers answers;
@@ -40,7 +43,7 @@ final class ConfirmedReads {
         this.answers = answers;
     }
 
-    /** Returns false if too many reads wait. */
+    /** Queues the read, or returns false if the queue is full. */
     boolean submit(Read read) {
         synchronized (this) {
             if (waiting.size() >= MAX_WAITING) {
@@ -78,7 +81,7 @@ final class ConfirmedReads {
     private void answer(List<Read> batch, boolean isConfirmed) {
         Set<ClientConnection> written = new LinkedHashSet<>();
         for (Read read : batch) {
-            Response response = isConfirmed ? log.read(read.question()) : answers.notLeader();
+            Response response = isConfirmed ? log.read(read.query()) : answers.notLeader();
             if (response != null) {
                 read.from().add(new ResponseFrame(read.callId(), response));
                 written.add(read.from());

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The sessions that are connected to this node, while it leads. For use by any thread. */
+/** The sessions connected to this node while it is the leader. For use by any thread. */
 final class ConnectedSessions implements LastHeard {
     private final NodeClock clock;
     private final Map<SessionId, SessionLine> lines = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ final class ConnectedSessions implements LastHeard {
         return line == null ? OptionalLong.empty() : OptionalLong.of(line.heardNanos());
     }
 
-    /** Connects the session by this connection, in place of an earlier one. */
+    /** Attaches the session to the connection, replacing its previous connection. */
     SessionLine attach(SessionId session, ClientConnection connection) {
         long leaderNanos = clock.leaderNanos();
         return lines.compute(
@@ -58,12 +58,15 @@ final class ConnectedSessions implements LastHeard {
         }
     }
 
-    /** Forgets all sessions: this node no longer leads, and another one will hear them. */
+    /**
+     * Forgets all sessions when this node steps down. The next leader will receive their
+     * keep-alives.
+     */
     void clear() {
         lines.clear();
     }
 
-    /** Returns for how long the session has not been heard, or {@link SessionSummary#NOT_HEARD}. */
+    /** Returns how long the session has been silent, or {@link SessionSummary#NOT_HEARD}. */
     long silentMillis(SessionId session) {
         SessionLine line = lines.get(session);
         return line == null
@@ -88,13 +91,13 @@ final class ConnectedSessions implements LastHeard {
     }
 
     /**
-     * Adds a recall, if the session has a connection that understands it.
+     * Queues a recall if the session has a connection whose protocol version supports recalls.
      *
-     * @param flush sends it, at once or with other frames
+     * @param flush flushes the connection, immediately or as part of a batch
      */
     void recall(SessionId session, Response.Recall recall, Consumer<ClientConnection> flush) {
         ClientConnection connection = connectionOf(session);
-        if (connection != null && !OlderVersions.isFirst(connection)) {
+        if (connection != null && !OlderVersions.isVersion1(connection)) {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
             flush.accept(connection);
         }

@@ -19,13 +19,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tries for cached locks. Only its client knows whether such a lock is in use, so a try is proposed
- * when that has answered. For use by any thread.
+ * Defers non-blocking acquires ("tries") of cached locks. Only the caching client knows whether
+ * such a lock is in use, so a try is proposed once that client has responded to a recall, or after
+ * a timeout. For use by any thread.
  */
 final class DeferredTries {
     static final long MAX_WAIT_MILLIS = 1_000;
 
-    /** Compared by identity, as a request can be repeated. */
+    /** A deferred try. Compared by identity, because a request can be retried. */
     private static final class Try {
         private final ClientConnection from;
         private final List<Grant> cached;
@@ -54,9 +55,9 @@ final class DeferredTries {
     }
 
     /**
-     * Runs the proposal of a try: at once, or later on its connection's event loop.
+     * Proposes a try, either immediately or later on its connection's event loop.
      *
-     * @return false if too many tries wait, so that this one has to be repeated
+     * @return false if too many tries are deferred, in which case the client must retry
      */
     boolean submit(
             ClientConnection from,
@@ -84,7 +85,9 @@ final class DeferredTries {
         return true;
     }
 
-    /** Returns the try, or empty if it needs to wait and there is no room. */
+    /**
+     * Registers the try if it has to wait. Returns the try, or empty if there is no room for it.
+     */
     private Optional<Try> add(Try deferred) {
         if (!deferred.cached.isEmpty()) {
             if (waiting.size() >= capacity) {
@@ -95,7 +98,7 @@ final class DeferredTries {
         return Optional.of(deferred);
     }
 
-    /** Resumes the tries whose locks have been given back. */
+    /** Resumes the tries whose cached locks have all been released. */
     void check(LockStateMachine state) {
         if (waiting.isEmpty()) {
             return;
@@ -109,7 +112,7 @@ final class DeferredTries {
                 .forEach(this::resume);
     }
 
-    /** Resumes the tries for a lock that its client is using. */
+    /** Resumes the tries for a lock that the caching client reports as in use. */
     void inUse(SessionId session, LockName name) {
         Predicate<Claim> isUsed =
                 claim -> claim.session().equals(session) && claim.name().equals(name);

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** An operator's deletion of several names: a command for each, and one result for all. */
+/** A forced deletion of several names. Proposes one command per name and combines the results. */
 final class ForcedDelete {
     /**
-     * @param deleted names of which something was deleted
-     * @param unknown names of which something may have been deleted
-     * @param failure the verdict to answer with if not all commands were applied, or null
+     * The combined result.
+     *
+     * @param deleted the names whose state was deleted
+     * @param unknown the names whose outcome is unknown
+     * @param failure the verdict to report if not all commands were applied, or null
      */
     record Result(List<LockName> deleted, List<LockName> unknown, @Nullable Verdict failure) {}
 
@@ -34,8 +36,10 @@ final class ForcedDelete {
     }
 
     /**
-     * @param names at least one
-     * @param listener called once, on the thread of the last verdict
+     * Proposes the deletion of each name.
+     *
+     * @param names the names to delete; must not be empty
+     * @param listener called once, on the thread that delivers the last verdict
      */
     static void propose(
             ReplicatedLog log,

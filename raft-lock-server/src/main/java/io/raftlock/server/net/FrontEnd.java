@@ -10,7 +10,7 @@ import io.raftlock.server.session.NodeClock;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** What clients see of the node. The apply thread tells it of events of the log. */
+/** The client-facing part of a node. Receives log events on the apply thread. */
 public final class FrontEnd {
     private final ConnectedSessions sessions;
     private final NodeClock clock;
@@ -20,7 +20,10 @@ public final class FrontEnd {
     private final RequestRouter router;
 
     /**
-     * @param stateLimitBytes heap for the state, beyond which requests that add to it are refused
+     * Creates a front end.
+     *
+     * @param stateLimitBytes the heap size of the state at which requests that would grow it are
+     *     refused
      */
     FrontEnd(
             NodeFacts facts,
@@ -47,10 +50,11 @@ public final class FrontEnd {
     }
 
     /**
-     * Serves a new connection. To be called on its event loop.
+     * Serves a new connection. Must be called on its event loop.
      *
-     * @param refusedBusy run for each request that is refused with BUSY, by any thread
-     * @param identified run when the caller proves to be a user or to have a session, by any thread
+     * @param refusedBusy called, on any thread, for each request refused with BUSY
+     * @param identified called, on any thread, when the caller authenticates as a user or attaches
+     *     to a session
      */
     public ClientConnection open(ClientChannel channel, Runnable refusedBusy, Runnable identified) {
         ClientConnection connection =
@@ -59,8 +63,8 @@ public final class FrontEnd {
         return connection;
     }
 
-    /** Tells a client what concerns it. */
-    void tell(Notice notice) {
+    /** Pushes a notice to the affected client. */
+    void deliver(Notice notice) {
         switch (notice.kind()) {
             case SESSION_STARTED -> {}
             case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
@@ -71,7 +75,6 @@ public final class FrontEnd {
         }
     }
 
-    /** Tells the client that its session has ended. */
     void sessionEnded(Notice.SessionEnded ended) {
         sessions.push(
                 ended.session(),
@@ -81,7 +84,6 @@ public final class FrontEnd {
         router.locks().times().sessionEnded(ended.session());
     }
 
-    /** Tells the client that an acquire of its session no longer waits. */
     private void waiterGranted(Notice.WaiterGranted granted) {
         waitEnded(granted.session(), granted.number(), router.locks().granted(granted));
     }
@@ -90,7 +92,10 @@ public final class FrontEnd {
         waitEnded(refused.session(), refused.number(), router.locks().refused(refused));
     }
 
-    /** An HTTP caller may wait at another node than the one that its session used last. */
+    /**
+     * Pushes the result of a wait. An HTTP caller may be waiting at a gateway other than the one
+     * its session last used.
+     */
     private void waitEnded(SessionId session, long number, Response push) {
         List<ClientConnection> gateways = uncollected.gatewaysOf(session, number);
         if (gateways.isEmpty()) {
@@ -99,7 +104,6 @@ public final class FrontEnd {
         gateways.forEach(gateway -> answers.add(gateway, ResponseFrame.PUSH, push));
     }
 
-    /** Tells the client that a hold of its session has ended. */
     private void holdEnded(Notice.HoldEnded ended) {
         sessions.push(
                 ended.session(),
@@ -107,7 +111,6 @@ public final class FrontEnd {
                 flushes);
     }
 
-    /** Tells the client that a hold of its session is wanted back. */
     private void holdRecalled(Notice.HoldRecalled recalled) {
         sessions.recall(
                 recalled.session(),
@@ -116,54 +119,58 @@ public final class FrontEnd {
     }
 
     /**
-     * Has the time from the arrival of each acquire to its grant reported. To be called before the
-     * log starts.
+     * Sets the observer of the time from each acquire's arrival to its grant. Must be called before
+     * the log starts.
      */
     public void measureAcquires(LongConsumer nanos) {
         router.locks().times().reportTo(nanos);
     }
 
-    /** Has reported for how long each list reads the state. */
+    /** Sets the observer of the time that each listing spends reading the state. */
     public void measureLists(LongConsumer nanos) {
         router.inspections().reportTo(nanos);
     }
 
-    /** Sets what answers requests for the history. To be called before clients are served. */
+    /** Sets the handler for history requests. Must be called before clients are served. */
     public void serveHistory(HistorySource history) {
         router.inspections().serveHistory(history);
         router.keys().reportTo(history::failedUnlogged);
     }
 
-    /** Writes what was added since the last call. */
+    /** Writes the frames queued since the last call. */
     void flush() {
         router.locks().stateChanged();
         flushes.flushAll();
     }
 
-    /** This node leads, and has applied all entries of earlier terms but none of this one. */
+    /**
+     * Called when this node, as the new leader, has applied all entries of earlier terms but none
+     * of its own.
+     */
     void leaderStarted(long term) {
         uncollected.lead(term);
     }
 
     /**
-     * Cancels the acquires of HTTP callers that have gone. For each turn of the tick thread.
+     * Cancels the acquires that HTTP callers have abandoned. Called on each turn of the tick
+     * thread.
      *
-     * @return whether more are due
+     * @return whether more cancellations are due
      */
     boolean tick() {
         uncollected.expire(router.locks()::cancelled);
         return uncollected.isAnyDue();
     }
 
-    /** A node leads, this one or another: tells clients that wait for a leader. */
+    /** Announces the leader, which may be this node, to the clients that are waiting for one. */
     void leaderHeard() {
         router.leaderHeard();
     }
 
-    /** This node no longer leads: its clients have to find the new leader. */
+    /** Redirects the clients after this node has stepped down. */
     void leaderStopped() {
-        // In this order: a client that attaches in between finds its session forgotten, or is
-        // detached.
+        // Order matters: a client that attaches concurrently either finds its session cleared or is
+        // detached afterwards.
         sessions.clear();
         uncollected.follow();
         router.leaderLost();

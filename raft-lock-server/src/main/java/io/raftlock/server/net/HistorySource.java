@@ -19,9 +19,9 @@ public interface HistorySource {
                                             + " history.size-mib above 0 on all nodes"));
 
     /**
-     * Returns the response, which never fails.
+     * Returns a future for the response, which never completes exceptionally.
      *
-     * @param isVisible whether the caller may inspect the lock with that name
+     * @param isVisible tests whether the caller may inspect the named lock
      */
     CompletableFuture<Response> ask(Request request, Predicate<String> isVisible);
 

@@ -30,17 +30,17 @@ public final class InMemoryConnection implements AutoCloseable {
 
     public void send(RequestFrame frame) {
         client.writeOutbound(frame);
-        carry(client, server);
+        transfer(client, server);
     }
 
     /** Returns the next frame from the front end, or null if there is none yet. */
     public @Nullable ResponseFrame poll() {
         server.runPendingTasks();
-        carry(server, client);
+        transfer(server, client);
         return client.readInbound();
     }
 
-    private static void carry(EmbeddedChannel from, EmbeddedChannel to) {
+    private static void transfer(EmbeddedChannel from, EmbeddedChannel to) {
         for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
             to.writeInbound(bytes);
         }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/** Answers questions about locks and sessions, on the leader. For use by any thread. */
+/** Serves queries about locks and sessions on the leader. For use by any thread. */
 final class Inspections {
     private static final int WAIT_TIMES_VERSION = 3;
 
@@ -51,12 +51,15 @@ final class Inspections {
         listReadNanos = observer;
     }
 
-    /** Asks a majority first: a deposed leader that does not know it would name a past holder. */
-    void handle(ClientConnection from, RequestFrame frame, Function<View, Response> question) {
+    /**
+     * Serves a query after confirming leadership with a majority. Otherwise a deposed leader could
+     * report a stale holder.
+     */
+    void handle(ClientConnection from, RequestFrame frame, Function<View, Response> query) {
         log.confirmLeadership(
                 confirmed -> {
                     if (confirmed) {
-                        Response response = answer(from, frame.request(), question, same -> same);
+                        Response response = answer(from, frame.request(), query, same -> same);
                         from.send(answers.fromState(frame, state -> response));
                     } else {
                         from.send(frame.callId(), answers.notLeader());
@@ -100,22 +103,22 @@ final class Inspections {
     private <T> T answer(
             ClientConnection from,
             Request request,
-            Function<View, T> question,
+            Function<View, T> query,
             Function<Response, T> refusal) {
         Caller caller = from.caller();
         if (request instanceof Request.Inspection inspection && !inspection.secret().isEmpty()) {
             Response.Refused objection = administration.objectionTo(inspection.secret());
             return objection == null
-                    ? question.apply(new View(from, Permissions.BY_SECRET, request))
+                    ? query.apply(new View(from, Permissions.BY_SECRET, request))
                     : refusal.apply(permissions.denied(caller, objection.message()));
         }
         User user = permissions.user(caller);
         return user == null
-                ? refusal.apply(permissions.denied(caller, caller.objection()))
-                : question.apply(new View(from, user, request));
+                ? refusal.apply(permissions.denied(caller, caller.authenticationFailure()))
+                : query.apply(new View(from, user, request));
     }
 
-    /** The state as one user may see it now. */
+    /** The current state as visible to one user. */
     final class View {
         private final Caller caller;
         private final User user;
@@ -125,8 +128,8 @@ final class Inspections {
         private View(ClientConnection from, User user, Request request) {
             caller = from.caller();
             this.user = user;
-            // Older commands, and programs that use DescribeLock, would take the start of a wait
-            // for that of a hold.
+            // Older CLI versions, and programs that use DescribeLock, would mistake the start of a
+            // wait for the start of a hold.
             showsWaits =
                     from.version() >= WAIT_TIMES_VERSION && request instanceof Request.Inspection;
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The requests of the Redis port that may be answered without the log. For use by any thread. */
+/** Serves the Redis port's requests that may not need a log entry. For use by any thread. */
 final class KeyRequests {
     private final ReplicatedLog log;
     private final NodeClock clock;
@@ -41,12 +41,14 @@ final class KeyRequests {
         redlock = new RedlockWatch(log);
     }
 
-    /** Sets who is told of the failed tries that the log does not show. */
+    /** Sets the observer of failed tries that leave no log entry. */
     void reportTo(Consumer<LockName> observer) {
         failedTry = observer;
     }
 
-    /** Answers a try for a held key from a read. Any other goes through the log. */
+    /**
+     * Serves a try for a held key from a linearizable read. Any other request goes through the log.
+     */
     void firstAttempt(ClientConnection from, long callId, Request.Transact request) {
         redlock.observe(request, clock.nanos());
         // Checked twice, so that a try for a free key does not wait for a confirmation first.
@@ -79,7 +81,8 @@ final class KeyRequests {
     }
 
     void readVersions(ClientConnection from, long callId, Request.ReadVersions request) {
-        // Refused here already, before the client relies on a transaction that the log cannot take.
+        // Refuse early, before the client relies on a transaction that the log format does not
+        // support.
         Response objection = format.objectionTo(Snapshot.NESTING_FORMAT);
         if (objection != null) {
             from.send(callId, objection);

@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Lists of what one user may see.
+ * Builds the listings that are visible to one user.
  *
- * @param waitingSinceMillis as of {@link Inventory#withWaitTimes}
- * @param readNanos is told how long each read of the state took
+ * @param waitingSinceMillis see {@link Inventory#withWaitTimes}
+ * @param readNanos receives the duration of each read of the state
  */
 record Listing(
         ReplicatedLog log,
@@ -34,14 +34,14 @@ record Listing(
         ToLongFunction<Claim> waitingSinceMillis,
         LongConsumer readNanos) {
     /**
-     * Holders, and waiters, of each lock in the wait graph. With the longest texts, one lock fits
-     * into an answer.
+     * The maximum number of holders, and of waiters, per lock in the wait graph. One lock then fits
+     * in a response even with the longest strings.
      */
     private static final int MAX_PARTIES = 8;
 
     /**
-     * Returns a page of locks. Its cursor names the term, as each node numbers its locks in its own
-     * way.
+     * Returns a page of locks. The cursor includes the term, because each node numbers its locks
+     * differently.
      */
     Response locks(Request.ListLocks request) {
         String start = log.leadership().term() + "-";
@@ -122,14 +122,16 @@ record Listing(
         return position.isEmpty() ? "" : start + position.getAsLong();
     }
 
-    /** Returns a negative number if the cursor is none that this leader has made. */
+    /**
+     * Returns the cursor's position, or a negative number if this leader did not issue the cursor.
+     */
     private static long position(String cursor, String start) {
         if (cursor.isEmpty()) {
             return 0;
         }
         try {
             return cursor.startsWith(start) ? Long.parseLong(cursor.substring(start.length())) : -1;
-        } catch (NumberFormatException madeUp) {
+        } catch (NumberFormatException malformed) {
             return -1;
         }
     }

@@ -8,9 +8,9 @@ import io.raftlock.server.lock.LockStateMachine;
 
 import java.util.function.ToLongFunction;
 
-/** Who holds a lock and who waits for it, as clients are told. */
+/** Describes a lock's holders and waiters to clients. */
 final class LockDescription {
-    /** More holders, or waiters, than fit into an answer. */
+    /** An upper bound on the number of holders, or waiters, that fit in a response. */
     private static final int MAX_PARTIES = 512;
 
     private final LockStateMachine state;
@@ -38,7 +38,7 @@ final class LockDescription {
      * Returns all holds and waits.
      *
      * @param clockMillis the cluster clock
-     * @param waitingSinceMillis as of {@link Inventory#withWaitTimes}
+     * @param waitingSinceMillis see {@link Inventory#withWaitTimes}
      */
     Response details(LockName name, long clockMillis, ToLongFunction<Claim> waitingSinceMillis) {
         Inventory inventory = state.inventory().withWaitTimes(waitingSinceMillis);
@@ -50,9 +50,9 @@ final class LockDescription {
                                         lock.kind(),
                                         inventory.permits(name),
                                         clockMillis,
-                                        Page.thatFit(lock.holders()),
+                                        Page.truncate(lock.holders()),
                                         lock.holderCount(),
-                                        Page.thatFit(lock.waiters()),
+                                        Page.truncate(lock.waiters()),
                                         lock.waiterCount()))
                 .orElseGet(Response.LockFree::new);
     }

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Takes the requests that change locks through the log. They come on the event loops, their
- * verdicts on the apply thread.
+ * Proposes the requests that change locks. Requests arrive on the event loops; verdicts are
+ * delivered on the apply thread.
  */
 final class LockRequests {
     private static final Response.Refused RIGHT_REVOKED =
@@ -49,7 +49,7 @@ final class LockRequests {
 
     private final KeyLimits keyLimits;
 
-    /** Whether the state has the key limits of this node. */
+    /** Whether the replicated key limits match this node's configuration. */
     private volatile boolean areKeyLimitsSet;
 
     /** While no lock is cached, tries need not look at the state. */
@@ -81,7 +81,7 @@ final class LockRequests {
         return times;
     }
 
-    /** Entries have been applied, or this node has begun to lead. */
+    /** Called after entries have been applied, and when this node becomes the leader. */
     void stateChanged() {
         isAnyCached =
                 log.read(
@@ -101,9 +101,9 @@ final class LockRequests {
         tries.inUse(request.session(), request.name());
     }
 
-    /** Handles a request on a connection that speaks for its session. */
+    /** Handles a request from a connection that is attached to the request's session. */
     void handle(ClientConnection from, long callId, Request.Numbered request) {
-        Command.Numbered command = supported(from, Command.of(request));
+        Command.Numbered command = withoutUnsupportedTerms(from, Command.of(request));
         Response.Refused objection = format.objectionTo(command);
         if (objection != null && objection.code() == ErrorCode.BUSY) {
             from.send(callId, objection);
@@ -118,7 +118,10 @@ final class LockRequests {
         }
     }
 
-    /** Refuses for good: an earlier attempt may yet arrive after all members have been upgraded. */
+    /**
+     * Records the refusal in the log to make it final. An earlier attempt could still arrive after
+     * all members have been upgraded.
+     */
     private void refuse(
             ClientConnection from, long callId, Command.Numbered command, Response refusal) {
         log.offer(
@@ -132,14 +135,18 @@ final class LockRequests {
                 });
     }
 
-    /** Leaves out what an acquire can do without, if a member or the client is too old for it. */
-    private Command.Numbered supported(ClientConnection from, Command.Numbered command) {
+    /**
+     * Removes the optional features of an acquire that a member or the client is too old to
+     * support.
+     */
+    private Command.Numbered withoutUnsupportedTerms(
+            ClientConnection from, Command.Numbered command) {
         if (!(command.request() instanceof Request.Acquire request)) {
             return command;
         }
         LockRequest lock = request.lock();
         if (lock.terms().hasCaching()
-                && (OlderVersions.isFirst(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
+                && (OlderVersions.isVersion1(from) || !format.includes(Snapshot.RECALLS_FORMAT))) {
             lock = lock.withCaching(false, List.of());
         }
         if (lock.terms().isUntimed() && !format.includes(Snapshot.KINDS_FORMAT)) {
@@ -166,14 +173,15 @@ final class LockRequests {
         boolean isOverHttp = HttpNumbers.isAcquire(acquire.number(), acquire.lock());
         if (isOverHttp) {
             Optional<Response> repeated =
-                    log.read(state -> uncollected.answerRepeat(from, state, acquire, answers));
+                    log.read(state -> uncollected.answerRetry(from, state, acquire, answers));
             if (repeated.isPresent()) {
                 from.send(callId, repeated.get());
                 return;
             }
         }
         long arrivalNanos = clock.nanos();
-        // As another kind of lock, it cannot queue behind a cached mutex either.
+        // A request for another kind of lock cannot queue behind a cached mutex, so it counts as a
+        // try.
         boolean isTry = !(acquire.queue() && acquire.lock().mode().equals(LockMode.MUTEX));
         offerClaim(
                 from,
@@ -188,11 +196,12 @@ final class LockRequests {
                 });
     }
 
-    /** A transaction that may take a lock is a try. */
+    /** Proposes a transaction, treating it as a try if it may acquire a lock. */
     private void transact(
             ClientConnection from, long callId, Command.Numbered command, List<LockName> taken) {
         if (!areKeyLimitsSet) {
-            // Only now, so that a cluster that never serves a key keeps a short grace period.
+            // Set on first use, so that a cluster that never serves a key keeps a short restore
+            // grace period.
             int known = log.read(LockStateMachine::format);
             log.offer(new Command.SetKeyLimits(keyLimits.inFormat(known)), verdict -> {});
             from.send(callId, Answers.refused(ErrorCode.BUSY));
@@ -204,11 +213,11 @@ final class LockRequests {
     }
 
     /**
-     * Offers a command that asks for locks, within the client's quota of requests.
+     * Offers a command that acquires locks, subject to the client's request quota.
      *
-     * @param tried the locks for which it does not queue; if they are cached, it waits for their
-     *     recall
-     * @param applied is called before the response is sent
+     * @param tried the locks that the command does not queue for; if they are cached, it is
+     *     deferred while they are recalled
+     * @param applied called before the response is sent
      */
     private void offerClaim(
             ClientConnection from,
@@ -270,7 +279,7 @@ final class LockRequests {
         }
     }
 
-    /** A cancel has been applied. */
+    /** Called when a cancel has been applied. */
     void cancelled(Request.CancelAcquire cancel) {
         times.waitEnded(cancel.session(), cancel.acquireNumber(), false);
         uncollected.cancelled(cancel);
@@ -282,7 +291,7 @@ final class LockRequests {
                         && acquire.lock().terms().isCached());
     }
 
-    /** Returns the push for a waiter that has its lock now. */
+    /** Returns the push that notifies a waiter of its grant. */
     Response granted(Notice.WaiterGranted granted) {
         times.waitEnded(granted.session(), granted.number(), true);
         SpareTokens spare =
@@ -297,7 +306,7 @@ final class LockRequests {
         return answers.granted(granted.number(), granted.token(), granted.deadlineMillis(), spare);
     }
 
-    /** Returns the push for a waiter that will not get its lock. */
+    /** Returns the push that notifies a waiter of its refusal. */
     Response refused(Notice.WaiterRefused refused) {
         times.waitEnded(refused.session(), refused.number(), false);
         return new Response.WaitRefused(
@@ -307,7 +316,10 @@ final class LockRequests {
                         : Answers.refused(refused.why()));
     }
 
-    /** Outcomes do not have them, as they are handed out when the entry ends. */
+    /**
+     * Reads the spare tokens from the state. Outcomes do not carry them, because they are assigned
+     * at the end of the entry.
+     */
     private SpareTokens spareTokens(Function<LockStateMachine, Optional<SpareTokens>> tokens) {
         SpareTokens spare = log.read(tokens).orElse(SpareTokens.NONE);
         if (!spare.isEmpty()) {

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 
 /**
  * The part of a node above its log: the front end and the session ticker. It has no thread, socket
- * or clock of its own, so real nodes, nodes in memory and simulated ones all run it. The apply
- * thread tells it of the events of the log, and the tick thread calls {@link #turn}.
+ * or clock of its own, so real, in-memory and simulated nodes all run it. The apply thread delivers
+ * log events, and the tick thread calls {@link #turn}.
  */
 public final class LockService implements LogListener {
     private final NodeClock clock;
@@ -24,8 +24,11 @@ public final class LockService implements LogListener {
     private long leadingTerm;
 
     /**
-     * @param tickThread runs tasks in order, and {@link #turn} after them
-     * @param stateLimitBytes heap for the state, beyond which requests that add to it are refused
+     * Creates the service.
+     *
+     * @param tickThread runs tasks in order, and calls {@link #turn} after them
+     * @param stateLimitBytes the heap size of the state at which requests that would grow it are
+     *     refused
      */
     public LockService(
             NodeFacts facts,
@@ -61,7 +64,10 @@ public final class LockService implements LogListener {
         return frontEnd;
     }
 
-    /** Does what is due on the tick thread. Returns after how many nanoseconds to call it again. */
+    /**
+     * Runs the work that is due on the tick thread. Returns the delay until the next call, in
+     * nanoseconds.
+     */
     public long turn(long nowNanos) {
         long waitNanos = ticker.turn(nowNanos);
         return frontEnd.tick() ? 0 : waitNanos;
@@ -98,13 +104,13 @@ public final class LockService implements LogListener {
 
     @Override
     public void applied(long index, Applied applied) {
-        // Only the leader has sessions connected to it, and measures their time.
+        // Only the leader has connected sessions and tracks their TTLs.
         if (leading) {
-            applied.notices().forEach(this::passOn);
+            applied.notices().forEach(this::dispatch);
         }
     }
 
-    private void passOn(Notice notice) {
+    private void dispatch(Notice notice) {
         if (notice instanceof Notice.SessionStarted started) {
             tickThread.execute(
                     () ->
@@ -113,7 +119,7 @@ public final class LockService implements LogListener {
         } else if (notice instanceof Notice.SessionEnded ended) {
             tickThread.execute(() -> ticker.sessionEnded(ended.session()));
         }
-        frontEnd.tell(notice);
+        frontEnd.deliver(notice);
     }
 
     @Override

@@ -19,29 +19,30 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Keeps commands that would add to the state out of the log once the state has reached its memory
- * limit. Only the leader decides, so the limit is no part of the replicated state. For use by any
+ * Refuses commands that would grow the state once it has reached its memory limit. The leader
+ * decides before proposing, so the limit is not part of the replicated state. For use by any
  * thread.
  */
 final class MemoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** More than a session, or one name of a request, takes without its texts. */
+    /** An upper bound on the size of a session, or of one lock in a request, excluding strings. */
     private static final long FIXED_BYTES = 1_024;
 
     private final ReplicatedLog log;
     private final long limitBytes;
 
-    /** What all commands that were admitted since the start could add. */
+    /** The total worst-case growth of all commands admitted since startup. */
     private final AtomicLong admittedBytes = new AtomicLong();
 
-    /** The part of {@link #admittedBytes} whose commands have their verdicts. */
+    /** The part of {@link #admittedBytes} whose commands have completed. */
     private final LongAdder settledBytes = new LongAdder();
 
     /**
-     * The last footprint seen, less the bytes that were settled then. With {@link #admittedBytes}
-     * it bounds the state and all that is in flight, without a read of the state.
+     * The last observed footprint, minus {@link #settledBytes} at that time. Adding {@link
+     * #admittedBytes} gives an upper bound on the state plus the commands in flight, without
+     * reading the state.
      */
     private volatile long baseBytes;
 
@@ -52,7 +53,9 @@ final class MemoryGuard {
         this.limitBytes = limitBytes;
     }
 
-    /** To be called during a read of the state, whenever it has changed. */
+    /**
+     * Records the state's footprint. Must be called inside a read of the state, after each change.
+     */
     void observe(LockStateMachine state) {
         baseBytes = state.footprintBytes() - settledBytes.sum();
     }
@@ -62,7 +65,7 @@ final class MemoryGuard {
      * numbered command, see {@link Refusals}.
      */
     void offer(Command command, Consumer<Verdict> verdict) {
-        long bytes = mostBytesAdded(command);
+        long bytes = maxBytesAdded(command);
         if (bytes == 0) {
             log.offer(command, verdict);
             return;
@@ -76,7 +79,7 @@ final class MemoryGuard {
 
     private enum Decision {
         ADMIT,
-        /** The commands in flight may fill the state, or may not. */
+        /** Whether there is room depends on the commands still in flight. */
         DELAY,
         REFUSE
     }
@@ -110,7 +113,7 @@ final class MemoryGuard {
         if (request != null) {
             log.offer(Refusals.inPlaceOf(request), verdict);
         } else {
-            // A session that another attempt opens holds nothing, and expires.
+            // If another attempt does open the session, it holds no locks and will expire.
             verdict.accept(
                     new Verdict.Done(
                             new Outcome.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)));
@@ -127,8 +130,11 @@ final class MemoryGuard {
         }
     }
 
-    /** Returns 0 for a command that always passes. */
-    static long mostBytesAdded(Command command) {
+    /**
+     * Returns an upper bound on how much the command grows the state, or 0 if it is always
+     * admitted.
+     */
+    static long maxBytesAdded(Command command) {
         if (command.request() instanceof Request.Acquire acquire) {
             long bytes = bytes(acquire.lock().name()) + bytes(acquire.lock().metadata());
             for (LockName other : acquire.lock().terms().others()) {

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/** Tells clients of members that they do not know yet. */
+/** Sends the member list to clients whose copy is out of date. */
 final class NewMembers {
     private NewMembers() {}
 
     /**
-     * Returns the members for a client that asks for them, unless it has them already.
+     * Returns the members' addresses, or null if they are unknown, not requested, or unchanged.
      *
-     * @param known the version that the client has
+     * @param known the membership version that the client has
      */
     static @Nullable ClientAddresses of(Membership now, long known) {
         if (known == RequestFrame.NOT_ASKED || known == now.version() || !now.isKnown()) {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** What the front end needs to know about its node. For use by any thread; nothing here blocks. */
 public interface NodeFacts {
 
-    /** Returns the answer to Hello, with the protocol version for the connection. */
+    /** Returns the response to Hello for the negotiated protocol version. */
     Response welcome(int version);
 
     /** Returns the client address of this node. */
@@ -21,21 +21,21 @@ public interface NodeFacts {
     /** Returns the client address of a member; empty if it is unknown or this node itself. */
     String addressOfOther(String memberId);
 
-    /** Returns why a session cannot have that TTL; empty if it can. */
+    /** Returns why the session TTL is not allowed, or empty if it is. */
     Optional<String> objectionToTtl(long ttlMillis);
 
-    /** Describes this node and its state. Answers later, on another thread. */
+    /** Describes this node and its state. Responds asynchronously, on another thread. */
     void status(Consumer<Response> answer);
 
-    /** Lists the members in the log. Answers later, on another thread. */
+    /** Lists the members in the log. Responds asynchronously, on another thread. */
     void members(Consumer<Response> answer);
 
-    /** Returns the limits that this node sets for the keys of the Redis port while it leads. */
+    /** Returns the limits on Redis keys that this node sets while it is the leader. */
     default KeyLimits keyLimits() {
         return KeyLimits.NONE;
     }
 
-    /** Returns where Redis clients reach this node, or an empty text if it has no such port. */
+    /** Returns where Redis clients reach this node, or an empty string if it has no such port. */
     default String redisAddress() {
         return "";
     }
@@ -46,7 +46,7 @@ public interface NodeFacts {
                 ErrorCode.UNSUPPORTED_VERSION, "a simulated node has no version or start time");
     }
 
-    /** Returns how the node is open to strangers, or an empty text. */
+    /** Describes the node's missing TLS or authentication, or returns an empty string. */
     default String exposure() {
         return "";
     }

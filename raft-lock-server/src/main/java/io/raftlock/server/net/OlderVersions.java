@@ -7,38 +7,38 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 
 /**
- * Translates responses for clients of older protocol versions, which close the connection at a kind
- * or code that they do not know.
+ * Translates responses for clients of older protocol versions, which close the connection on an
+ * unknown response kind or error code.
  */
 final class OlderVersions {
-    /** Later versions add only responses to their own requests. */
+    /** From this version on, new response kinds are sent only for new request kinds. */
     private static final int FIRST_UNTRANSLATED = 3;
 
     private OlderVersions() {}
 
-    static boolean isFirst(ClientConnection connection) {
+    static boolean isVersion1(ClientConnection connection) {
         return connection.version() == ProtocolLimits.VERSION;
     }
 
-    /** Returns the frame as a client of that version understands it. */
+    /** Translates the frame for a client of the given protocol version. */
     static ResponseFrame adapt(int version, ResponseFrame frame) {
         if (version >= FIRST_UNTRANSLATED) {
             return frame;
         }
-        Response second = toSecond(frame.response());
-        Response adapted = version == ProtocolLimits.VERSION ? toFirst(second) : second;
+        Response version2 = toVersion2(frame.response());
+        Response adapted = version == ProtocolLimits.VERSION ? toVersion1(version2) : version2;
         return new ResponseFrame(frame.callId(), adapted, frame.members());
     }
 
-    private static Response toSecond(Response response) {
+    private static Response toVersion2(Response response) {
         if (response instanceof Response.WaitRefused refused) {
-            // These clients end a wait when they hear that its hold has ended.
+            // These clients end a wait when they receive HoldEnded for it.
             return new Response.HoldEnded(refused.number(), 0, EndReason.FORCED);
         }
         return recode(response, ErrorCode.TOO_MANY_PERMITS, ErrorCode.WRONG_KIND);
     }
 
-    private static Response toFirst(Response response) {
+    private static Response toVersion1(Response response) {
         if (response instanceof Response.HoldEnded ended && ended.reason() == EndReason.FORCED) {
             return new Response.HoldEnded(
                     ended.number(), ended.token(), EndReason.MAX_HOLD_REACHED);
@@ -62,9 +62,9 @@ final class OlderVersions {
                 : response;
     }
 
-    /** Returns the refusal of a session or a connection beyond a limit. */
-    static Response noSession(ClientConnection to, String why) {
+    /** Returns the refusal for exceeding a session or connection limit. */
+    static Response sessionLimitRefusal(ClientConnection to, String why) {
         return new Response.Refused(
-                isFirst(to) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, why);
+                isVersion1(to) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.LIMIT_REACHED, why);
     }
 }

@@ -5,12 +5,12 @@ import io.netty.util.AttributeKey;
 import io.raftlock.server.tls.PeerCertificate;
 
 /**
- * Where a connection comes from.
+ * The origin of a connection.
  *
- * @param certificateName common name in the certificate that was shown, or empty
+ * @param certificateName the common name of the client certificate, or empty
  */
 record Origin(String address, String certificateName) {
-    /** Set on the connections that another port of this node makes for its callers. */
+    /** Set on the in-process connections that a gateway opens on behalf of its callers. */
     static final AttributeKey<Origin> FORWARDED = AttributeKey.valueOf(Origin.class, "forwarded");
 
     static Origin of(Channel channel) {

@@ -16,14 +16,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Frames that wait to be written to one connection. Any thread adds. Waiting frames are written in
- * one buffer, so that many answers cost one system call, either by the connection's event loop or
- * by a thread that saves the time to wake it.
+ * The outgoing frames of one connection. Any thread may add frames. They are written in one buffer,
+ * so that many responses cost one system call. Either the event loop writes them, or the calling
+ * thread does, to avoid the cost of waking the loop.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    /** A client that does not read while this many gather is disconnected; it can attach again. */
+    /** A client whose backlog exceeds this many frames is disconnected; it can attach again. */
     static final int MAX_WAITING_FRAMES = 65_536;
 
     private static final int MAX_UNSENT_BYTES = 16 * 1024 * 1024;
@@ -32,21 +32,21 @@ final class Outbox {
 
     private final Channel channel;
     private final SocketWriter writer;
-    private final Runnable answered;
+    private final Runnable onResponseWritten;
     private final Queue<ResponseFrame> frames = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
     /**
-     * Makes the outbox of that channel, which must be secured already.
+     * Creates the outbox of a channel whose TLS handshake, if any, is complete.
      *
-     * @param answered run for each answer (not push) that was written, by any thread
+     * @param onResponseWritten called, on any thread, for each response written, excluding pushes
      */
-    Outbox(Channel channel, Runnable answered) {
+    Outbox(Channel channel, Runnable onResponseWritten) {
         this.channel = channel;
         this.writer = SocketWriter.of(channel);
-        this.answered = answered;
+        this.onResponseWritten = onResponseWritten;
     }
 
     /** Adds a frame for the next flush. */
@@ -58,13 +58,13 @@ final class Outbox {
         }
     }
 
-    /** Has the event loop write all frames that were added before this call. */
+    /** Asks the event loop to write all frames added before this call. */
     void flush() {
         if (scheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::writeScheduled);
             } catch (RejectedExecutionException stopped) {
-                // The node stops, and has closed all connections.
+                // The node is shutting down and has closed all connections.
                 scheduled.set(false);
             }
         }
@@ -106,7 +106,7 @@ final class Outbox {
         try {
             FramePipeline.writeFrame(frame, buffer);
         } catch (RuntimeException unwritable) {
-            // This must cost only this client its connection. The caller may be the apply thread.
+            // Fail only this connection: the calling thread may be the apply thread.
             buffer.writerIndex(start);
             LOG.warn(
                     "closed the connection from {}: a response of type {} cannot be encoded",
@@ -116,7 +116,7 @@ final class Outbox {
             channel.close();
         }
         if (!frame.isPush()) {
-            answered.run();
+            onResponseWritten.run();
         }
     }
 }

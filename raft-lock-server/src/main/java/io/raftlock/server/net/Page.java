@@ -11,35 +11,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** The items of one answer: as many as are wanted and fit into its frame. */
+/** The items of one response, limited by the requested count and by the frame size. */
 final class Page<T> {
     private static final int MAX_BYTES = 54_000;
 
-    /** More than the numbers of any item take. */
+    /** An upper bound on the size of an item's numeric fields. */
     private static final int FIXED_BYTES = 64;
 
     private final List<T> items = new ArrayList<>();
-    private final int most;
+    private final int maxItems;
     private final ToIntFunction<T> size;
     private int bytesLeft;
 
-    private Page(int most, int bytes, ToIntFunction<T> size) {
-        this.most = Math.max(1, most);
+    private Page(int maxItems, int bytes, ToIntFunction<T> size) {
+        this.maxItems = Math.max(1, maxItems);
         this.size = size;
         bytesLeft = bytes;
     }
 
-    static Page<LockSummary> ofLocks(int most) {
-        return new Page<>(most, MAX_BYTES, Page::size);
+    static Page<LockSummary> ofLocks(int maxItems) {
+        return new Page<>(maxItems, MAX_BYTES, Page::size);
     }
 
-    static Page<SessionSummary> ofSessions(int most) {
-        return new Page<>(most, MAX_BYTES, session -> size(session.client(), session.user()));
+    static Page<SessionSummary> ofSessions(int maxItems) {
+        return new Page<>(maxItems, MAX_BYTES, session -> size(session.client(), session.user()));
     }
 
-    static Page<StoredSummary> ofStored(int most) {
+    static Page<StoredSummary> ofStored(int maxItems) {
         return new Page<>(
-                most,
+                maxItems,
                 MAX_BYTES,
                 entry ->
                         FIXED_BYTES
@@ -47,8 +47,10 @@ final class Page<T> {
                                 + ByteBufUtil.utf8Bytes(entry.client()));
     }
 
-    /** Returns the first of a lock's holders or waiters. Both fit into one answer. */
-    static List<LockParty> thatFit(List<LockParty> parties) {
+    /**
+     * Truncates a lock's holders or waiters to half a page, so that both lists fit in one response.
+     */
+    static List<LockParty> truncate(List<LockParty> parties) {
         Page<LockParty> page =
                 new Page<>(
                         parties.size(),
@@ -60,7 +62,7 @@ final class Page<T> {
     /** Adds the item, or returns false if the page is full. */
     boolean add(T item) {
         bytesLeft -= size.applyAsInt(item);
-        return bytesLeft >= 0 && items.size() < most && items.add(item);
+        return bytesLeft >= 0 && items.size() < maxItems && items.add(item);
     }
 
     List<T> items() {

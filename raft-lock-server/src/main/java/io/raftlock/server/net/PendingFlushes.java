@@ -6,7 +6,7 @@ import java.util.Set;
 /** Connections with frames to flush. Owned by the apply thread. */
 final class PendingFlushes {
     /** With more connections, waking their event loops is quicker than writing here. */
-    private static final int MAX_WRITTEN_HERE = 8;
+    private static final int MAX_INLINE_FLUSHES = 8;
 
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
@@ -15,7 +15,7 @@ final class PendingFlushes {
     }
 
     void flushAll() {
-        if (connections.size() <= MAX_WRITTEN_HERE) {
+        if (connections.size() <= MAX_INLINE_FLUSHES) {
             connections.forEach(ClientConnection::flushNow);
         } else {
             connections.forEach(ClientConnection::flush);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Says what callers may not do, and why. What goes through the log is checked there; this explains
- * it, and checks the rest. For use by any thread.
+ * Checks permissions, and explains and audits denials. The state machine checks lock commands
+ * itself, so for those this class only reports the denial. For use by any thread.
  */
 final class Permissions {
-    /** Whoever has shown the {@code admin-secret}. */
+    /** The user that represents a caller who has presented the {@code admin-secret}. */
     static final User BY_SECRET = new User(-1, "admin-secret", "", List.of(Right.ADMINISTER_ALL));
 
     private final ReplicatedLog log;
@@ -30,30 +30,30 @@ final class Permissions {
         return audit;
     }
 
-    /** Returns the user as whom the caller asks, or null if it is none. */
+    /** Returns the user that the caller authenticates as, or null if there is none. */
     @Nullable User user(Caller caller) {
-        return log.read(state -> caller.in(state.access()));
+        return log.read(state -> caller.authenticate(state.access()));
     }
 
     /**
-     * Returns why the credentials of a new connection are wrong, or null. Only the leader can tell:
-     * others may not know a new user yet.
+     * Returns a refusal if a new connection's credentials are invalid, or null. Only the leader
+     * refuses, because a follower may not know of a new user yet.
      */
     Response.@Nullable Refused objectionTo(Caller caller) {
         return caller.hasSecret() && log.isLeading() && user(caller) == null
-                ? denied(caller, caller.objection())
+                ? denied(caller, caller.authenticationFailure())
                 : null;
     }
 
     /**
-     * Whether the caller is a user who may do that with a lock, or with the cluster if its name is
-     * empty.
+     * Returns whether the caller may perform the action on the lock, or on the cluster if the name
+     * is empty. Always false on a follower.
      */
     boolean allows(Caller caller, Right.Action action, String lock) {
         return log.isLeading()
                 && log.read(
                         state -> {
-                            User user = caller.in(state.access());
+                            User user = caller.authenticate(state.access());
                             return user != null && user.may(action, lock);
                         });
     }

@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Warns of a Redlock client that takes the nodes for independent servers. It sends one key and
- * value to each, and never gets a majority. A host has one session per node, so the sign is the
- * same try in two sessions of one host. For use by any thread.
+ * Warns about Redlock clients that treat the nodes as independent servers. Such a client sends the
+ * same key and value to each node, and never gets a majority. A host has one session per node, so
+ * this shows up as the same try in two sessions of one host. For use by any thread.
  */
 final class RedlockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RedlockWatch.class);
     private static final int SLOTS = 256;
-    private static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MATCH_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Redlock's values are random and long. Shorter ones are often constants. */
@@ -57,7 +57,7 @@ final class RedlockWatch {
         if (earlier == null
                 || earlier.hash() != next.hash()
                 || earlier.session().equals(next.session())
-                || next.atNanos() - earlier.atNanos() > TOGETHER_NANOS
+                || next.atNanos() - earlier.atNanos() > MATCH_WINDOW_NANOS
                 || (last != null && next.atNanos() - last.atNanos() < WARNING_INTERVAL_NANOS)) {
             return;
         }

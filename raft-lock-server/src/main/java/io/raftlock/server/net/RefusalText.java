@@ -7,7 +7,7 @@ import io.raftlock.protocol.ProtocolLimits;
 
 import java.util.List;
 
-/** The text of refusals, for people: what was wrong, and what to do. */
+/** Human-readable refusal messages that say what was wrong and what to do. */
 final class RefusalText {
     static final String ENDED_BY_RESTORE =
             "the session ended because the cluster was restored after it was opened";
@@ -24,13 +24,13 @@ final class RefusalText {
 
     private RefusalText() {}
 
-    /** Explains why no session is opened for that long after a restore. */
+    /** Explains that no session can be opened during the rest of the restore grace period. */
     static String inGracePeriod(long leftMillis) {
         return "the cluster was restored and grants no locks for another %d s, because earlier leases may not have expired yet"
                 .formatted((leftMillis + 999) / 1000);
     }
 
-    /** Says what a user may not do, short enough for an answer. */
+    /** Describes a denied action, truncated to fit in a response. */
     static String mayNot(String user, String action, List<LockName> locks) {
         String text = "\"%s\" may not %s %s".formatted(user, action, quoted(locks));
         return ByteBufUtil.utf8Bytes(text) <= ProtocolLimits.MAX_METADATA_BYTES

@@ -8,10 +8,10 @@ import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.log.Verdict;
 
 /**
- * How the leader refuses a numbered request that it keeps out of the log. A refusal promises that
- * the request has no effect, but another attempt under its number may be in the log, or still on
- * the network. So the request is replaced by a cancel of nothing under the same number. The first
- * attempt to be applied decides, and all others get its answer.
+ * Refuses numbered requests that the leader will not propose. A refusal promises that the request
+ * has no effect, but another attempt with the same number may be in the log or still on the
+ * network. The leader therefore proposes a no-op cancel with that number instead. The first attempt
+ * to be applied decides the outcome for all of them.
  */
 final class Refusals {
     private static final long NO_ACQUIRE = 0;
@@ -24,7 +24,7 @@ final class Refusals {
                         request.session(), request.number(), request.answeredUpTo(), NO_ACQUIRE));
     }
 
-    /** Whether this or an earlier leader has refused the command's number in this way. */
+    /** Returns whether this leader or an earlier one replaced the command with a no-op cancel. */
     static boolean isRefusal(Command.Numbered command, Verdict verdict) {
         return verdict instanceof Verdict.Done done
                 && done.outcome() instanceof Outcome.Cancelled
@@ -32,11 +32,11 @@ final class Refusals {
     }
 
     /**
-     * Explains a refusal. The log does not say why it was made, so lack of memory is assumed
-     * wherever it can be the reason.
+     * Explains a refusal. The log does not record the reason, so the memory limit is assumed for
+     * any command that could grow the state.
      */
     static Response reasonFor(Command.Numbered command) {
-        return MemoryGuard.mostBytesAdded(command) > 0
+        return MemoryGuard.maxBytesAdded(command) > 0
                 ? new Response.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL)
                 : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }

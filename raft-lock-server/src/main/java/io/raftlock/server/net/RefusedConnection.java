@@ -8,10 +8,7 @@ import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 
-/**
- * Answers the first request with the reason why the caller is not served, and closes the
- * connection.
- */
+/** Responds to the first request with a refusal, and closes the connection. */
 final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> {
     private final Response.Refused refusal;
 

@@ -99,12 +99,14 @@ public final class RequestRouter {
         quotas.closed(connection);
     }
 
-    /** All requests that a connection has received have been routed. */
+    /**
+     * Appends the buffered commands, once a connection has routed all the requests it has received.
+     */
     void allRead() {
         log.appendOffered();
     }
 
-    /** Whether the session still lives on this node. */
+    /** Returns whether this node still tracks the session through the given {@link SessionLine}. */
     boolean isOpen(SessionId session, SessionLine line) {
         return sessions.isOpen(session, line);
     }
@@ -113,7 +115,9 @@ public final class RequestRouter {
         return facts.welcome(version);
     }
 
-    /** In a cluster without users, everybody is one. */
+    /**
+     * Returns whether the caller is authenticated, which is always true in a cluster without users.
+     */
     boolean isUser(Caller caller) {
         return permissions.user(caller) != null;
     }
@@ -123,7 +127,7 @@ public final class RequestRouter {
         return permissions.objectionTo(caller);
     }
 
-    /** Tells all clients who leads: another member, or this node. */
+    /** Announces the leader, which may be this node, to all clients. */
     void leaderHeard() {
         boolean isLeading = log.isLeading();
         if (isLeading) {
@@ -132,28 +136,30 @@ public final class RequestRouter {
         }
         String leader = isLeading ? facts.ownAddress() : answers.leaderAddress();
         if (!leader.isEmpty()) {
-            tellAll(leader);
+            announceLeader(leader);
         }
     }
 
-    private void tellAll(String leader) {
+    private void announceLeader(String leader) {
         Response response = new Response.NotLeader(leader);
         List.copyOf(connections)
                 .forEach(connection -> connection.send(ResponseFrame.PUSH, response));
     }
 
-    /** Tells all clients that this node no longer leads. */
+    /** Tells all clients that this node is no longer the leader. */
     void leaderLost() {
         String leader = answers.leaderAddress();
         List.copyOf(connections).forEach(connection -> connection.leaderLost(leader));
     }
 
-    /** Has a row for each kind of request, which says who may send it and what handles it. */
+    /**
+     * Dispatches a request. Each case states who may send that kind of request and what handles it.
+     */
     void route(ClientConnection from, RequestFrame frame) {
         long callId = frame.callId();
         Request request = frame.request();
         switch (request.kind()) {
-            // Any node answers anybody.
+            // Served by any node, to any caller.
             case HELLO ->
                     from.send(
                             callId,
@@ -194,13 +200,14 @@ public final class RequestRouter {
                             () -> calls.keepAlive(from, frame, (Request.KeepAlive) request));
             case FIRST_ATTEMPT -> {
                 Request.Transact transact = ((Request.FirstAttempt) request).request();
-                if (leads(from, callId) && calls.isAllowed(from, callId, transact.session())) {
+                if (checkLeader(from, callId)
+                        && calls.isAllowed(from, callId, transact.session())) {
                     keys.firstAttempt(from, callId, transact);
                 }
             }
             case READ_VERSIONS -> {
                 Request.ReadVersions read = (Request.ReadVersions) request;
-                if (leads(from, callId) && calls.isAllowed(from, callId, read.session())) {
+                if (checkLeader(from, callId) && calls.isAllowed(from, callId, read.session())) {
                     keys.readVersions(from, callId, read);
                 }
             }
@@ -282,7 +289,7 @@ public final class RequestRouter {
                     operators.administer(
                             from, frame, call -> call.endSession((Request.EndSession) request));
             case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
-                    operators.administer(from, frame, call -> call.pass(request));
+                    operators.administer(from, frame, call -> call.delegate(request));
 
             // The right to free the names is enough.
             case FORCE_RELEASE ->
@@ -300,20 +307,20 @@ public final class RequestRouter {
     }
 
     private void numbered(ClientConnection from, long callId, Request.Numbered request) {
-        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
             locks.handle(from, callId, request);
         }
     }
 
     private void inUse(ClientConnection from, long callId, Request.InUse request) {
-        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
             locks.inUse(request);
             from.send(callId, new Response.Done());
         }
     }
 
     private void callerLeft(ClientConnection from, long callId, Request.CallerLeft request) {
-        if (leads(from, callId) && calls.isAllowed(from, callId, request.session())) {
+        if (checkLeader(from, callId) && calls.isAllowed(from, callId, request.session())) {
             answers.uncollected().callerLeft(from, request);
             from.send(callId, new Response.Done());
         }
@@ -331,13 +338,13 @@ public final class RequestRouter {
     }
 
     private void onLeader(ClientConnection from, long callId, Runnable handler) {
-        if (leads(from, callId)) {
+        if (checkLeader(from, callId)) {
             handler.run();
         }
     }
 
-    /** Whether this node leads; if not, it says so. */
-    private boolean leads(ClientConnection from, long callId) {
+    /** Returns whether this node is the leader, and redirects the client if not. */
+    private boolean checkLeader(ClientConnection from, long callId) {
         boolean isLeading = log.isLeading();
         if (!isLeading) {
             from.send(callId, answers.notLeader());

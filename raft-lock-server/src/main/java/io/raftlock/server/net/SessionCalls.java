@@ -18,8 +18,8 @@ import io.raftlock.server.session.NodeClock;
 import java.util.Optional;
 
 /**
- * Opens, attaches, keeps alive and closes sessions, on the leader. Requests come on the event
- * loops, verdicts on the apply thread, answers to keep-alives on the tick thread.
+ * Opens, attaches, keeps alive and closes sessions, on the leader. Requests arrive on the event
+ * loops; verdicts are delivered on the apply thread, and keep-alive results on the tick thread.
  */
 final class SessionCalls {
     private final NodeFacts facts;
@@ -61,7 +61,8 @@ final class SessionCalls {
         }
         long graceMillis = log.read(LockStateMachine::graceEndMillis) - clock.clusterMillis();
         if (graceMillis > 0) {
-            // The state machine would refuse too, but every client asks again and again.
+            // The state machine would also refuse, but every client keeps retrying, so spare the
+            // log.
             from.send(
                     callId,
                     new Response.Refused(ErrorCode.BUSY, RefusalText.inGracePeriod(graceMillis)));
@@ -75,7 +76,7 @@ final class SessionCalls {
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
         String overQuota = quotas.admit(from, client);
         if (overQuota != null) {
-            from.send(callId, OlderVersions.noSession(from, overQuota));
+            from.send(callId, OlderVersions.sessionLimitRefusal(from, overQuota));
             return;
         }
         Command open =
@@ -94,14 +95,14 @@ final class SessionCalls {
             deny(from, callId);
         } else if (outcome instanceof Outcome.Refused refused
                 && refused.code() == ErrorCode.LIMIT_REACHED) {
-            from.send(callId, OlderVersions.noSession(from, refused.detail()));
+            from.send(callId, OlderVersions.sessionLimitRefusal(from, refused.detail()));
         } else {
             answers.answer(from, callId, 0, verdict);
         }
     }
 
     private void deny(ClientConnection from, long callId) {
-        from.send(callId, permissions.denied(from.caller(), from.caller().objection()));
+        from.send(callId, permissions.denied(from.caller(), from.caller().authenticationFailure()));
     }
 
     void attach(ClientConnection from, long callId, Request.Attach request) {
@@ -110,7 +111,7 @@ final class SessionCalls {
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
             confirmAttach(from, callId, request.session());
         } else {
-            // Another node may lead and have the session: only a majority can tell.
+            // A newer leader may know the session, so confirm leadership first.
             keepAlives.ask(
                     request.session(),
                     reply(from, callId, request.session(), () -> attach(from, callId, request)));
@@ -129,8 +130,9 @@ final class SessionCalls {
     }
 
     /**
-     * Attaches the connection to the session. Returns false if this node has stopped leading
-     * meanwhile: it has forgotten its sessions, and nobody would count what this connection sends.
+     * Attaches the connection to the session. Returns false if this node has stepped down in the
+     * meantime: it has cleared its sessions, so traffic on this connection would not renew the
+     * session.
      */
     private boolean attach(ClientConnection from, SessionId session) {
         SessionLine line = sessions.attach(session, from);
@@ -197,9 +199,9 @@ final class SessionCalls {
         };
     }
 
-    /** Whether the connection speaks for the session; if not, it says so. */
+    /** Returns whether the connection is attached to the session, and sends a refusal if not. */
     boolean isAllowed(ClientConnection from, long callId, SessionId session) {
-        if (from.speaksFor(session)) {
+        if (from.isAttachedTo(session)) {
             return true;
         }
         from.send(

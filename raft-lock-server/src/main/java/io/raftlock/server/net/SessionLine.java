@@ -3,8 +3,7 @@ package io.raftlock.server.net;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a session to this node, and when the session was last heard, in leader time.
- * For use by any thread.
+ * A session's current connection, and the leader time of its last message. For use by any thread.
  */
 final class SessionLine {
     private volatile @Nullable ClientConnection connection;
@@ -31,9 +30,9 @@ final class SessionLine {
     }
 
     /**
-     * Counts a sign of life, on the event loop of a connection that is attached to the session, or
-     * was until a moment ago. If the session has lost its connection, this one takes its place: a
-     * delayed attach may have replaced it by one that was closing.
+     * Records a message from the session. Called on the event loop of a connection that is, or just
+     * was, attached to it. If the session has no connection, it adopts this one: a delayed attach
+     * may have replaced this connection with one that was closing.
      */
     void heard(ClientConnection from, long leaderNanos) {
         heardNanos = leaderNanos;

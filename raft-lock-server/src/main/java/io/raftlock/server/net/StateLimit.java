@@ -1,18 +1,18 @@
 package io.raftlock.server.net;
 
-/** How much of the heap the replicated state may take, unless the configuration says it. */
+/** The default limits on the heap used by the replicated state. */
 public final class StateLimit {
-    /** What a node needs with an empty state. */
+    /** The heap that a node needs with an empty state. */
     private static final long BASE_BYTES = 16L << 20;
 
-    private static final long LEAST_BYTES = 1L << 20;
+    private static final long MIN_BYTES = 1L << 20;
 
     private StateLimit() {}
 
     /**
      * Returns the limit of a node that has the heap to itself. While a snapshot is written or
-     * loaded, the heap holds the state up to twice; the rest is for connections, the log and the
-     * collector.
+     * loaded, the heap holds up to two copies of the state; the rest is for connections, the log
+     * and the collector.
      */
     public static long ofOwnHeap() {
         return percentOf(Runtime.getRuntime().maxMemory(), 40);
@@ -24,6 +24,6 @@ public final class StateLimit {
     }
 
     private static long percentOf(long heapBytes, int percent) {
-        return Math.max(LEAST_BYTES, (heapBytes - BASE_BYTES) / 100 * percent);
+        return Math.max(MIN_BYTES, (heapBytes - BASE_BYTES) / 100 * percent);
     }
 }

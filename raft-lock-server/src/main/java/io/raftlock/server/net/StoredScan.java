@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /**
  * Fills one page of latches, resized semaphores and reservations. They are sorted by name, so it
- * visits only the prefixes that the user may inspect, and its cursor gives away no other name.
+ * visits only the prefixes that the user may inspect, and its cursor reveals no other name.
  */
 final class StoredScan {
     private final Page<StoredSummary> page;
@@ -21,15 +21,15 @@ final class StoredScan {
     private boolean isPastRange;
     private boolean isFull;
 
-    StoredScan(int most) {
-        page = Page.ofStored(most);
+    StoredScan(int maxItems) {
+        page = Page.ofStored(maxItems);
     }
 
     /**
-     * Returns the cursor of the next page, or an empty text after the last.
+     * Fills the page and returns the next cursor, or an empty string if this is the last page.
      *
-     * @param readAfter passes some entries after a name to {@link #offer}, and returns where to go
-     *     on
+     * @param readAfter passes a batch of the entries after the given name to {@link #offer}, and
+     *     returns the name to resume after
      */
     String run(
             User user, String prefix, String cursor, Function<String, Optional<String>> readAfter) {
@@ -49,7 +49,7 @@ final class StoredScan {
         return entries;
     }
 
-    /** Returns whether to go on with the next entry. */
+    /** Adds the entry if it is in range and fits. Returns whether the scan should continue. */
     boolean offer(StoredEntry entry) {
         String name = entry.name().value();
         if (!name.startsWith(range)) {
@@ -66,7 +66,10 @@ final class StoredScan {
         return entries.isEmpty() ? "" : entries.get(entries.size() - 1).name().value();
     }
 
-    /** Returns the visible parts of the prefix, in order, none of them within another. */
+    /**
+     * Returns the sorted, non-overlapping prefixes that the user may inspect under the given
+     * prefix.
+     */
     private static List<String> ranges(User user, String prefix) {
         if (user.may(Right.Action.INSPECT, prefix)) {
             return List.of(prefix);
@@ -82,7 +85,7 @@ final class StoredScan {
         return ranges;
     }
 
-    /** Returns a text that sorts just before all names with the prefix. */
+    /** Returns a string that sorts just before all names with the prefix. */
     private static String before(String prefix) {
         int last = prefix.length() - 1;
         if (last < 0 || prefix.charAt(last) == 0) {

@@ -34,23 +34,28 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The acquires of HTTP callers that wait, or whose grant no caller has collected. The leader
- * cancels those that no node asks about any more. For use by any thread: the table is synchronized,
- * always within a read of the state and never around one.
+ * Tracks HTTP acquires that are still waiting, or whose grant no caller has collected. The leader
+ * cancels those that no gateway polls within the reconnect grace period. For use by any thread.
+ * This object's monitor may be taken inside a read of the state, but is never held when starting
+ * one.
  *
  * <p>A collected grant must never be cancelled. Collecting and cancelling both use the acquire's
- * spare number, so the log decides between them, whatever the timers do. If the session has gone on
- * so far that this number is forgotten, the leader decides alone: it cancels only what it has seen
- * waiting and never reported as granted, hides the grant from then on, and proposes in its own
- * term.
+ * {@linkplain HttpNumbers#spare spare number}, so the log decides the race regardless of timing. If
+ * the session has advanced so far that it no longer remembers this number, the leader decides
+ * alone: it cancels only an acquire that it saw waiting and never reported as granted, hides the
+ * grant from then on, and proposes only in its own term.
  *
- * <p>When a grant lapses uncollected, the session's other acquires of that lock lose their grace
- * period. Otherwise a caller that keeps hanging up and asking anew would block the lock for ever.
+ * <p>When a grant lapses uncollected, the session's other acquires of that lock lose their
+ * reconnect grace period. Otherwise a caller that keeps disconnecting and sending new acquires
+ * would block the lock forever.
  */
 final class UncollectedAcquires {
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Callers and nodes may still be waiting for the old leader to answer. */
+    /**
+     * Longer after a failover, because callers and gateways may still be waiting for the old
+     * leader.
+     */
     static final long FAILOVER_GRACE_NANOS = 2 * GRACE_NANOS;
 
     private static final int MAX_CHECKS_PER_TURN = 1_000;
@@ -68,7 +73,7 @@ final class UncollectedAcquires {
         this.leaderNanos = leaderNanos;
     }
 
-    /** Takes over what earlier leaders have left. */
+    /** Starts tracking the uncollected acquires left by earlier leaders. */
     void lead(long term) {
         log.read(state -> takeOver(term, state));
     }
@@ -90,11 +95,12 @@ final class UncollectedAcquires {
 
     synchronized void follow() {
         term = NOT_LEADING;
-        // A keep-alive may still be answered, and the next leader may commit these cancels.
+        // Keep hidden grants hidden: a keep-alive may still be answered, and the next leader may
+        // commit their cancels.
         watched.removeIf(watch -> watch.visibility != Visibility.HIDDEN);
     }
 
-    /** An HTTP acquire has been applied. */
+    /** Called when an HTTP acquire has been applied. */
     void applied(ClientConnection from, Request.Acquire acquire) {
         log.read(
                 state ->
@@ -113,7 +119,10 @@ final class UncollectedAcquires {
         return isWatched;
     }
 
-    /** A cancel has been applied, which settles an acquire if it has its spare number. */
+    /**
+     * Called when a cancel has been applied. If it used an acquire's spare number, that acquire is
+     * settled.
+     */
     void cancelled(Request.CancelAcquire cancel) {
         if (cancel.number() > HttpNumbers.LOWEST) {
             synchronized (this) {
@@ -123,13 +132,13 @@ final class UncollectedAcquires {
     }
 
     /**
-     * Answers the repeat of an HTTP acquire that waits or holds, so that a long wait adds nothing
-     * to the log or the metrics. The answer may be stale: the gateway confirms it with a
+     * Answers a retry of an HTTP acquire that is waiting or granted, so that a long wait adds
+     * nothing to the log or the metrics. The answer may be stale: the gateway confirms it with a
      * keep-alive.
      *
      * @return empty if the acquire has to go through the log
      */
-    synchronized Optional<Response> answerRepeat(
+    synchronized Optional<Response> answerRetry(
             ClientConnection from,
             LockStateMachine state,
             Request.Acquire acquire,
@@ -157,20 +166,20 @@ final class UncollectedAcquires {
     }
 
     /**
-     * A keep-alive asks about an acquire, which shows that its caller is still there.
+     * Records that a keep-alive has polled an acquire, which shows that its caller is still
+     * connected.
      *
-     * @return what to tell it
+     * @return the state to report to the caller
      */
-    ClaimState askedAbout(
+    ClaimState polled(
             ClientConnection from, LockStateMachine state, SessionId session, long number) {
         ClaimState claim = state.claimState(session, number);
         return number < HttpNumbers.LOWEST
                 ? claim
-                : askedAbout(from, new AcquireId(session, number), claim);
+                : polled(from, new AcquireId(session, number), claim);
     }
 
-    private synchronized ClaimState askedAbout(
-            ClientConnection from, AcquireId key, ClaimState claim) {
+    private synchronized ClaimState polled(ClientConnection from, AcquireId key, ClaimState claim) {
         Watch watch = watched.find(key);
         if (watch == null || claim instanceof ClaimState.Gone) {
             return claim;
@@ -212,9 +221,10 @@ final class UncollectedAcquires {
     }
 
     /**
-     * Cancels the acquires whose time is over. One that outlasts its cancel comes due again.
+     * Cancels the acquires whose deadline has passed. An acquire that survives its cancel becomes
+     * due again.
      *
-     * @param applied told of each cancel that was applied, on the apply thread
+     * @param applied called on the apply thread for each cancel that was applied
      */
     void expire(Consumer<Request.CancelAcquire> applied) {
         long proposingTerm = term;
@@ -239,7 +249,7 @@ final class UncollectedAcquires {
         return watched.firstDue(leaderNanos.getAsLong());
     }
 
-    /** Whether {@link #expire} has more to do at once. */
+    /** Returns whether {@link #expire} has more work that is already due. */
     boolean isAnyDue() {
         return term != NOT_LEADING && firstDue() != null;
     }
@@ -283,7 +293,10 @@ final class UncollectedAcquires {
         }
     }
 
-    /** Returns null if the acquire has ended, or may have been collected. */
+    /**
+     * Returns the request that cancels the acquire, or null if it has ended or may have been
+     * collected.
+     */
     private static Request.@Nullable CancelAcquire cancelOf(LockStateMachine state, Watch watch) {
         SessionRequests requests = state.requests();
         AcquireId key = watch.key;

@@ -3,23 +3,23 @@ package io.raftlock.server.session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock for leases and TTL checkpoints. It continues from the last stamp in the log by the
- * leader's monotonic clock, so it never goes back, never runs faster than real time, and stands
- * still while nobody leads. Set by the apply thread, read by any thread.
+ * The clock for hold time limits and TTL checkpoints. It advances from the last timestamp in the
+ * log with the leader's monotonic clock, so it never goes backwards, never runs faster than real
+ * time, and stops while there is no leader. Written by the apply thread, read by any thread.
  */
 public final class ClusterClock {
     private record Base(long millis, long atNanos, boolean running) {}
 
-    /** One object, so that a reader never sees fields of a start beside those of a stop. */
+    /** A single object, so that readers never see a partial update. */
     private volatile Base base = new Base(0, 0, false);
 
-    /** For the thread that sets the clock alone. */
+    /** Accessed only by the thread that sets the clock. */
     private long lastTerm;
 
     /**
-     * Continues from that stamp. If this node led the same term before, as after a failed
-     * leadership transfer, entries with later stamps may be in flight: then it does not go back
-     * behind them.
+     * Starts the clock from the given timestamp. If this node is resuming its own term, as after a
+     * failed leadership transfer, entries with later timestamps may be in flight, so the clock
+     * resumes no earlier than where it stopped.
      */
     public void start(long term, long stampMillis, long nowNanos) {
         long stoodMillis = term == lastTerm ? millis(nowNanos) : 0;
@@ -27,7 +27,7 @@ public final class ClusterClock {
         base = new Base(Math.max(stampMillis, stoodMillis), nowNanos, true);
     }
 
-    /** Stands still until the next start. */
+    /** Stops the clock until the next {@link #start}. */
     public void stop(long nowNanos) {
         base = new Base(millis(nowNanos), nowNanos, false);
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Keep-alives that wait for the next leadership round. Any thread adds, the tick thread takes all
- * at once. There may be many thousands a second, so only the first one wakes the tick thread.
+ * Keep-alives waiting for the next leadership confirmation round. Any thread may add; the tick
+ * thread drains the queue. There may be many thousands per second, so only the first of a batch
+ * wakes the tick thread.
  */
 final class KeepAliveInbox {
     static final int MAX_WAITING = 500_000;
@@ -19,28 +20,30 @@ final class KeepAliveInbox {
     record KeepAlive(SessionId session, KeepAliveReply reply) {}
 
     private final BlockingQueue<KeepAlive> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
-    private final AtomicBoolean nextWakes = new AtomicBoolean(true);
+    private final AtomicBoolean needsWakeUp = new AtomicBoolean(true);
     private final Executor tickThread;
 
     KeepAliveInbox(Executor tickThread) {
         this.tickThread = tickThread;
     }
 
-    /** Adds a keep-alive, or answers it as unconfirmed if too many wait. For any thread. */
+    /**
+     * Adds a keep-alive, or reports it as unconfirmed if the queue is full. For use by any thread.
+     */
     void add(SessionId session, KeepAliveReply reply) {
         if (!waiting.offer(new KeepAlive(session, reply))) {
             reply.unconfirmed();
-        } else if (nextWakes.compareAndSet(true, false)) {
+        } else if (needsWakeUp.compareAndSet(true, false)) {
             // Each posted task is followed by a turn of the ticker.
             tickThread.execute(() -> {});
         }
     }
 
-    /** Whether any keep-alive waits. If not, the next one wakes the tick thread. */
+    /** Returns whether any keep-alive is waiting. If not, the next one wakes the tick thread. */
     boolean hasWaiting() {
         if (waiting.isEmpty()) {
-            nextWakes.set(true);
-            // One that was added just before has woken nobody.
+            needsWakeUp.set(true);
+            // Check again: a keep-alive added before the flag was set did not trigger a wake-up.
             return !waiting.isEmpty();
         }
         return true;

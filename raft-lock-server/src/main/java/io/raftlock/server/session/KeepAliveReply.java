@@ -1,13 +1,16 @@
 package io.raftlock.server.session;
 
-/** Receives the answer to a keep-alive: one call, on the tick thread, which must not block. */
+/**
+ * Receives the result of a keep-alive. Exactly one method is called, normally on the tick thread,
+ * and it must not block.
+ */
 public interface KeepAliveReply {
-    /** The session is open, and this node still led after the keep-alive had arrived. */
+    /** The session is open, and this node was still the leader after the keep-alive arrived. */
     void alive();
 
-    /** There is no such session, as a majority has confirmed. */
+    /** The session does not exist, and a majority has confirmed that. */
     void expired();
 
-    /** This node could not confirm that it leads, so it cannot tell. */
+    /** This node could not confirm its leadership, so the session's state is unknown. */
     void unconfirmed();
 }

@@ -4,7 +4,7 @@ import io.raftlock.protocol.SessionId;
 
 import java.util.OptionalLong;
 
-/** Knows when each session was last heard. For use by any thread. */
+/** Provides the time of each session's last message. For use by any thread. */
 @FunctionalInterface
 public interface LastHeard {
     /** Returns when this node last heard from the session, in leader time; empty if never. */

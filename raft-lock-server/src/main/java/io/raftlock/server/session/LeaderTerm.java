@@ -22,15 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What a leader does in one term: it confirms keep-alives, and ends sessions and leases. Owned by
- * the tick thread. Callbacks on other threads are posted to it, and ignored when the term is over.
+ * The leader's duties during one term: confirming keep-alives, and expiring sessions and
+ * time-limited holds. Owned by the tick thread. Callbacks from other threads are posted to it, and
+ * ignored once the term has ended.
  */
 final class LeaderTerm {
 
     /**
-     * The least time between the starts of two rounds: a round costs the same for one keep-alive as
-     * for all that have arrived. A longer gap saves nothing, as a round takes longer than this
-     * under load anyway.
+     * The minimum interval between the starts of two confirmation rounds. A round costs the same
+     * however many keep-alives it serves. A longer interval saves nothing, because under load a
+     * round takes longer than this anyway.
      */
     static final long ROUND_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -40,13 +41,16 @@ final class LeaderTerm {
     /** A session gets a checkpoint when it has been silent for its TTL divided by this. */
     private static final int CHECKPOINT_DIVISOR = 3;
 
-    /** The longest grace period, in which a client whose TTL is nearly over finds a new leader. */
-    private static final long MAX_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /**
+     * The maximum failover extension, which gives a client whose TTL has nearly elapsed time to
+     * find the new leader.
+     */
+    private static final long MAX_FAILOVER_EXTENSION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The grace period is the TTL divided by this, if that is shorter. */
-    private static final int GRACE_DIVISOR = 4;
+    /** The failover extension is the TTL divided by this, up to the maximum. */
+    private static final int FAILOVER_EXTENSION_DIVISOR = 4;
 
-    /** Bounds how many expiries of sessions, and how many of leases, are in flight at once. */
+    /** The maximum number of session expiries, and of hold expiries, in flight at once. */
     private final int maxExpiring;
 
     private final long term;
@@ -61,7 +65,7 @@ final class LeaderTerm {
     private final Map<SessionId, Expiry> expiringSessions = new LinkedHashMap<>();
 
     private static final class Expiry {
-        /** Keep-alives that came after the proposal, and wait for what the log decides. */
+        /** Keep-alives that arrived after the expiry was proposed, and await its outcome. */
         private final List<KeepAliveReply> waiting = new ArrayList<>();
 
         private boolean inFlight = true;
@@ -74,12 +78,12 @@ final class LeaderTerm {
     private List<KeepAlive> inRound = List.of();
     private boolean roundInFlight;
 
-    /** No round starts earlier. */
+    /** The earliest start of the next round. */
     private long roundDueNanos;
 
     private boolean stampInFlight;
     private boolean formatInFlight;
-    private boolean over;
+    private boolean hasEnded;
 
     LeaderTerm(
             long term,
@@ -109,8 +113,9 @@ final class LeaderTerm {
     }
 
     /**
-     * Takes a session over from the previous leader. Nobody knows which keep-alives that one heard,
-     * so the session gets its full TTL, or what its checkpoint leaves of it and a grace period.
+     * Takes over a session from the previous leader. The keep-alives that leader received are
+     * unknown, so the session gets its full TTL or, if it has a checkpoint, the remaining TTL plus
+     * the failover extension.
      */
     void sessionTakenOver(SessionRecord session, long clockMillis, long leaderNanos) {
         if (session.deadlineMillis() == 0) {
@@ -120,15 +125,16 @@ final class LeaderTerm {
         checkpoints.addExisting(session.id());
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(session.ttlMillis());
         long leftNanos = TimeUnit.MILLISECONDS.toNanos(session.deadlineMillis() - clockMillis);
-        long graceNanos = Math.min(MAX_GRACE_NANOS, ttlNanos / GRACE_DIVISOR);
-        long grantedNanos = Math.min(ttlNanos, Math.max(0, leftNanos) + graceNanos);
+        long extensionNanos =
+                Math.min(MAX_FAILOVER_EXTENSION_NANOS, ttlNanos / FAILOVER_EXTENSION_DIVISOR);
+        long grantedNanos = Math.min(ttlNanos, Math.max(0, leftNanos) + extensionNanos);
         watch(session.id(), ttlNanos, leaderNanos, leaderNanos + grantedNanos);
     }
 
     /**
-     * Resumes a term that this node has led before. Nobody has led in between, so what it proposed
-     * then may still be in flight and missing from the state: a checkpoint, or the end of a
-     * session. So no session is told that it is alive before the log has reset its TTL.
+     * Resumes a term that this node has already led. There has been no other leader in between, so
+     * its earlier checkpoints and expiries may still be in flight and missing from the state. No
+     * keep-alive is therefore acknowledged until a reset of that session's TTL has committed.
      */
     void resume(List<SessionRecord> open) {
         if (log.read(LockStateMachine::format) >= Command.Kind.RESET_TTL.format()) {
@@ -157,7 +163,7 @@ final class LeaderTerm {
     }
 
     void end() {
-        over = true;
+        hasEnded = true;
         inRound.forEach(waiting -> waiting.reply().unconfirmed());
         expiringSessions
                 .values()
@@ -172,7 +178,7 @@ final class LeaderTerm {
                 verdict ->
                         tickThread.execute(
                                 () -> {
-                                    if (!over) {
+                                    if (!hasEnded) {
                                         callback.accept(verdict);
                                     }
                                 }));
@@ -181,8 +187,8 @@ final class LeaderTerm {
     // -- keep-alives
 
     /**
-     * Starts a round for all keep-alives that have arrived, unless one is in flight or started just
-     * now. Returns after how long to call it again if nothing else happens, at most the given time.
+     * Starts a confirmation round for all pending keep-alives, unless a round is in flight or
+     * started too recently. Returns the delay until the next call, at most {@code maxNanos}.
      */
     long confirm(long nowNanos, long maxNanos) {
         if (roundInFlight || !keepAlives.hasWaiting()) {
@@ -204,7 +210,7 @@ final class LeaderTerm {
     }
 
     private void roundEnded(boolean confirmed) {
-        if (over) {
+        if (hasEnded) {
             return;
         }
         List<KeepAlive> answered = inRound;
@@ -244,7 +250,10 @@ final class LeaderTerm {
 
     // -- expiry
 
-    /** Reviews the sessions that are due: checkpoints the silent ones, and ends the expired. */
+    /**
+     * Reviews the sessions whose timers are due: checkpoints silent sessions and expires overdue
+     * ones.
+     */
     void reviewSessions(long leaderNanos) {
         boolean hasCheckpoints =
                 log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
@@ -326,7 +335,7 @@ final class LeaderTerm {
         }
     }
 
-    // -- leases
+    // -- hold time limits
 
     void expireHolds(long clockMillis) {
         int room = maxExpiring - expiringHolds.size();
@@ -339,7 +348,8 @@ final class LeaderTerm {
     }
 
     /**
-     * More holds may be overdue than were in flight, and they should not wait for the next tick.
+     * Proposes the next batch of hold expiries as soon as this one completes, without waiting for
+     * the next tick.
      */
     private void holdExpiryEnded(Command.ExpireHold proposed, Verdict verdict) {
         expiringHolds.remove(proposed);
@@ -353,8 +363,8 @@ final class LeaderTerm {
     }
 
     /**
-     * Stamps a log that has deferred work, or is idle: that bounds by how much a failover can
-     * prolong a lease.
+     * Proposes a timestamp entry if there is deferred work or the log is idle. This bounds how far
+     * a failover can extend a hold's time limit.
      */
     void stamp(long clockMillis) {
         if (stampInFlight || !log.read(state -> isStampDue(state, clockMillis))) {
@@ -378,7 +388,7 @@ final class LeaderTerm {
 
     // -- formats
 
-    /** Raises the cluster's format when all members can read a newer one, and none holds it. */
+    /** Raises the log format once all members support a newer one and none holds it back. */
     void raiseFormat() {
         int format = log.unheldFormatOfAll();
         if (!formatInFlight && format > log.read(LockStateMachine::format)) {

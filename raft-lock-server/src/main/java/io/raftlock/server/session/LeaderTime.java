@@ -9,10 +9,10 @@ public final class LeaderTime {
     /**
      * Leader time as of the last tick.
      *
-     * @param missedNanos how much monotonic time does not count
-     * @param limitNanos leader time does not pass this before the next tick: a keep-alive that is
-     *     read after a pause, and before the tick that finds the pause, must not be dated to its
-     *     end
+     * @param missedNanos the total monotonic time excluded so far
+     * @param limitNanos the cap on leader time until the next tick. A keep-alive read after a
+     *     pause, but before the tick that detects it, must not get a timestamp that includes the
+     *     pause
      */
     private record Tick(long missedNanos, long limitNanos) {}
 
@@ -23,7 +23,7 @@ public final class LeaderTime {
         last = new Tick(0, nowNanos);
     }
 
-    /** Returns the leader time at that moment of the monotonic clock. */
+    /** Converts a monotonic time to leader time. */
     public long at(long nowNanos) {
         Tick tick = last;
         long counted = nowNanos - tick.missedNanos;
@@ -31,10 +31,10 @@ public final class LeaderTime {
     }
 
     /**
-     * Counts a tick.
+     * Records a tick.
      *
-     * @param missedNanos for how long this process did not run since the last tick
-     * @param nextTickNanos until the next tick, at the latest
+     * @param missedNanos how long the process was paused since the last tick
+     * @param nextTickNanos the maximum time until the next tick
      */
     void ticked(long nowNanos, long missedNanos, long nextTickNanos) {
         long missed = last.missedNanos + missedNanos;

@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 /** Proposes a leader's own commands, to be appended in its term or not at all. */
 @FunctionalInterface
 interface Proposals {
-    /** The verdict is given once, on the tick thread, unless the term ends before. */
+    /**
+     * Proposes the command. The verdict is delivered once, on the tick thread, unless the term ends
+     * first.
+     */
     void propose(Command command, Consumer<Verdict> verdict);
 }

@@ -12,14 +12,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * While this node leads, confirms keep-alives and ends the sessions and leases that have run out.
- * Owned by the tick thread, to which other threads post. The time is an argument.
+ * Confirms keep-alives, and expires sessions and time-limited holds, while this node is the leader.
+ * Owned by the tick thread, to which other threads post. The current time is always passed as an
+ * argument.
  */
 public final class SessionTicker {
-    /** How often sessions and leases are reviewed. */
+    /** How often sessions and holds are checked for expiry. */
     public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The same while there are no sessions or this node does not lead: only time is measured. */
+    /** The tick interval on a follower, or on a leader without sessions. */
     static final long IDLE_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A tick that is late by more than this shows that the process was paused. */
@@ -45,28 +46,33 @@ public final class SessionTicker {
     private final KeepAliveInbox keepAlives;
     private @Nullable LeaderTerm leading;
 
-    /** The term in which this node leads or last led. */
+    /** The most recent term in which this node was the leader. */
     private long lastTerm;
 
     private long lastTickNanos;
 
-    /** From the last tick to the next. */
+    /** The interval from the last tick to the next. */
     private long intervalNanos = TICK_NANOS;
 
-    /** On the monotonic clock. After a pause, nothing expires until the sockets have been read. */
+    /**
+     * The monotonic time until which expiry is suspended after a pause, so that the sockets can be
+     * read first.
+     */
     private long noExpiryUntilNanos;
 
     /** Leader time of the last review of sessions. */
     private long reviewedNanos;
 
-    /** Recent pauses less the time in between. One long pause adds no more than a short one. */
+    /**
+     * Recent pause time minus running time. Each pause adds at most {@link #STARVED_PAUSE_NANOS}.
+     */
     private long starvationNanos;
 
     /**
-     * Makes the ticker of a node that does not lead yet.
+     * Creates a ticker in the follower state.
      *
-     * @param tickThread runs tasks on the thread that owns this ticker, in order
-     * @param nowNanos the monotonic clock at this moment
+     * @param tickThread runs tasks in order on the thread that owns this ticker
+     * @param nowNanos the current monotonic time
      */
     public SessionTicker(
             LeaderLog log,
@@ -78,7 +84,7 @@ public final class SessionTicker {
         this(log, lastHeard, clock, time, tickThread, InternalLimits.STANDARD, nowNanos);
     }
 
-    /** The same with other limits. */
+    /** Creates a ticker in the follower state, with the given limits. */
     public SessionTicker(
             LeaderLog log,
             LastHeard lastHeard,
@@ -100,9 +106,9 @@ public final class SessionTicker {
     }
 
     /**
-     * This node leads from now on. It has not heard the keep-alives that its predecessor heard, so
-     * every session without a checkpoint gets its full TTL again: after a failover a lock may be
-     * freed late, but never while its holder lives.
+     * Starts a term as the leader. This node has not seen the keep-alives that its predecessor
+     * received, so every session without a checkpoint gets its full TTL again: after a failover a
+     * lock may be freed late, but never early.
      */
     public void lead(long term, List<SessionRecord> sessions, long nowNanos) {
         follow();
@@ -121,7 +127,7 @@ public final class SessionTicker {
         leading = next;
     }
 
-    /** This node no longer leads: keep-alives that wait are answered as unconfirmed. */
+    /** Steps down, and reports pending keep-alives as unconfirmed. */
     public void follow() {
         if (leading != null) {
             leading.end();
@@ -142,20 +148,20 @@ public final class SessionTicker {
     }
 
     /**
-     * Answers a keep-alive after a majority has confirmed, in a round that starts after this call,
-     * that this node leads. For use by any thread.
+     * Responds to a keep-alive once a majority has confirmed this node's leadership, in a round
+     * that starts after this call. For use by any thread.
      */
     public void keepAlive(SessionId session, KeepAliveReply reply) {
         keepAlives.add(session, reply);
     }
 
     /**
-     * Does what is due. To be called after every other call. Returns after how many nanoseconds to
-     * call it again if nothing else happens, at most {@link #IDLE_TICK_NANOS}.
+     * Runs the work that is due. Must be called after any other method. Returns the delay until the
+     * next call in nanoseconds, at most {@link #IDLE_TICK_NANOS}.
      */
     public long turn(long nowNanos) {
         long wantedNanos = leading != null && leading.hasSessions() ? TICK_NANOS : IDLE_TICK_NANOS;
-        // The first session ends an idle interval, in which a pause would go unnoticed.
+        // Cut the idle interval short when the first session opens, or a pause could go unnoticed.
         if (nowNanos - lastTickNanos >= intervalNanos || wantedNanos < intervalNanos) {
             startTick(nowNanos, wantedNanos);
             tick(nowNanos);
@@ -185,13 +191,16 @@ public final class SessionTicker {
         long leaderNanos = time.at(nowNanos);
         boolean hasReadSockets = nowNanos - noExpiryUntilNanos >= 0;
         if (hasReadSockets || leaderNanos - reviewedNanos > MAX_REVIEW_GAP_NANOS) {
-            // Keep-alives from the last pause may be unread, so judge as of a time before it.
+            // Keep-alives from the last pause may be unread, so check deadlines against a time
+            // before that pause.
             term.reviewSessions(hasReadSockets ? leaderNanos : reviewedNanos);
             reviewedNanos = leaderNanos;
         }
     }
 
-    /** Starts a tick: takes a pause before it out of leader time, and sets when the next is due. */
+    /**
+     * Starts a tick: excludes any preceding pause from leader time, and schedules the next tick.
+     */
     private void startTick(long nowNanos, long nextNanos) {
         long latenessNanos = nowNanos - lastTickNanos - intervalNanos;
         boolean isLate = latenessNanos > LATE_NANOS;
@@ -208,9 +217,10 @@ public final class SessionTicker {
     }
 
     /**
-     * Returns how much of the next pause counts. A starved process reads its sockets between
-     * pauses, and would keep dead sessions for many TTLs if it left them all out. This is decided
-     * in advance, so that a keep-alive is never dated before time that counts.
+     * Returns how much of the next pause counts as leader time. A starved process reads its sockets
+     * between pauses, and would keep dead sessions for many TTLs if it excluded every pause. The
+     * amount is fixed in advance, so that the timestamp of a keep-alive read after the pause
+     * already includes it.
      */
     private long countedPauseNanos() {
         return starvationNanos >= STARVED_NANOS ? STARVED_PAUSE_NANOS : 0;

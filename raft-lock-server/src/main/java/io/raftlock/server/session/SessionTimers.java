@@ -14,8 +14,8 @@ final class SessionTimers {
     /**
      * When to review a session, and what its deadline depends on.
      *
-     * @param sinceNanos when this leader began to listen to the session
-     * @param minDeadlineNanos the session does not expire earlier, even if it is never heard
+     * @param sinceNanos when this leader started tracking the session
+     * @param minDeadlineNanos the earliest expiry, even if the session sends nothing
      * @param dueNanos when to review the session
      */
     record Timer(
@@ -41,7 +41,7 @@ final class SessionTimers {
         return bySession.isEmpty();
     }
 
-    /** Sets the timer of its session, in place of an earlier one. */
+    /** Sets a session's timer, replacing any previous one. */
     void set(Timer timer) {
         remove(timer.session());
         bySession.put(timer.session(), timer);

@@ -21,19 +21,19 @@ public final class TickLoop implements Executor, AutoCloseable {
     private volatile boolean stopped;
 
     /**
-     * Makes a loop that has yet to be started.
+     * Creates a loop that is not yet started.
      *
-     * @param fatal told of an exception of a task or turn, which ends the loop
+     * @param fatal receives any exception from a task or turn, which ends the loop
      */
     public TickLoop(Consumer<Throwable> fatal) {
         this.fatal = fatal;
     }
 
     /**
-     * Starts the thread. Tasks that have been posted already run first.
+     * Starts the thread. Tasks that are already posted run first.
      *
-     * @param turn gets the monotonic time, does what is due, and returns after how many nanoseconds
-     *     to call it again; called sooner if tasks are posted
+     * @param turn takes the monotonic time, runs the work that is due, and returns the delay until
+     *     its next call in nanoseconds; called sooner if tasks are posted
      */
     public void start(LongUnaryOperator turn) {
         Thread started = new Thread(() -> run(turn), "tick");
@@ -45,7 +45,7 @@ public final class TickLoop implements Executor, AutoCloseable {
     /**
      * Posts a task. Never blocks.
      *
-     * @throws IllegalStateException if a million tasks wait
+     * @throws IllegalStateException if a million tasks are pending
      */
     @Override
     public void execute(Runnable task) {
@@ -72,7 +72,7 @@ public final class TickLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Ends the loop. Tasks that still wait do not run. */
+    /** Stops the loop and discards pending tasks. */
     @Override
     public void close() {
         stopped = true;

@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * The TTL checkpoints that the log has, or may have. The next leader gives such a session only the
- * rest of its TTL. So none is told that it is alive before the log has reset its TTL: otherwise a
- * crash in between could end a session that its client relies on.
+ * Tracks the sessions that have, or may have, a TTL checkpoint in the log. The next leader gives
+ * such a session only its remaining TTL. Its keep-alives are therefore acknowledged only after a
+ * TTL reset has committed; otherwise a crash in between could expire a session that its client
+ * relies on.
  *
  * <p>Owned by the tick thread.
  */
@@ -28,7 +29,7 @@ final class TtlCheckpoints {
     private final BiConsumer<SessionId, KeepAliveReply> answer;
     private final Set<SessionId> checkpointed = new HashSet<>();
 
-    /** Sessions that may have a checkpoint, or their end, in entries that are still in flight. */
+    /** Sessions for which a checkpoint or an expiry may still be in flight. */
     private final Set<SessionId> possible = new HashSet<>();
 
     /** Keep-alives that wait for the reset of their session's TTL. */
@@ -39,19 +40,21 @@ final class TtlCheckpoints {
     private int resetsInFlight;
 
     /**
-     * @param answer answers a keep-alive after the reset
+     * Creates an empty tracker.
+     *
+     * @param answer responds to a keep-alive after the reset
      */
     TtlCheckpoints(Proposals proposals, BiConsumer<SessionId, KeepAliveReply> answer) {
         this.proposals = proposals;
         this.answer = answer;
     }
 
-    /** The log already has a checkpoint of the session. */
+    /** Records that the log already has a checkpoint for the session. */
     void addExisting(SessionId session) {
         checkpointed.add(session);
     }
 
-    /** The log may yet get a checkpoint of the session, or its end. */
+    /** Records that a checkpoint or an expiry of the session may still commit. */
     void addPossible(SessionId session) {
         possible.add(session);
     }
@@ -60,7 +63,9 @@ final class TtlCheckpoints {
         return checkpointed.contains(session);
     }
 
-    /** Whether the log must reset the session's TTL before the session is told that it is alive. */
+    /**
+     * Returns whether a TTL reset must commit before the session's keep-alives are acknowledged.
+     */
     boolean needsReset(SessionId session) {
         return checkpointed.contains(session) || possible.contains(session);
     }

@@ -1,6 +1,6 @@
 /**
- * Time. The leader alone measures it, by its monotonic clock: which sessions and leases have run
- * out, and where the cluster clock is. It only proposes; the log decides.
+ * Keep-alives, the expiry of sessions and holds, and the cluster clock. Only the leader measures
+ * time, with its monotonic clock. It only proposes expiries; the log decides.
  */
 @NullMarked
 package io.raftlock.server.session;

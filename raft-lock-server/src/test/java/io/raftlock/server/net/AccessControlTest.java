@@ -105,10 +105,10 @@ class AccessControlTest {
 
     @Test
     void aCertificateStandsForTheUserOfItsNameAndASecretGoesFirst() {
-        assertThat(caller("billing", null).in(access()).name()).isEqualTo("billing");
-        assertThat(caller("billing", OPS).in(access()).name()).isEqualTo("ops");
-        assertThat(caller("stranger", null).in(access())).isNull();
-        assertThat(caller("stranger", null).objection()).contains("add this user");
+        assertThat(caller("billing", null).authenticate(access()).name()).isEqualTo("billing");
+        assertThat(caller("billing", OPS).authenticate(access()).name()).isEqualTo("ops");
+        assertThat(caller("stranger", null).authenticate(access())).isNull();
+        assertThat(caller("stranger", null).authenticationFailure()).contains("add this user");
     }
 
     private static Caller caller(String certificate, @Nullable Login login) {

@@ -97,7 +97,7 @@ final class TestLeader {
                         sessions,
                         (session, reply) -> keepAlives.accept(reply),
                         stateLimitBytes);
-        log.onApplied(applied -> applied.notices().forEach(frontEnd::tell));
+        log.onApplied(applied -> applied.notices().forEach(frontEnd::deliver));
     }
 
     TestClient connect(int version) {

@@ -73,7 +73,7 @@ class UncollectedAcquiresTest {
     }
 
     private ClaimState keepAlive() {
-        return log.read(state -> acquires.askedAbout(gateway, state, caller, NUMBER));
+        return log.read(state -> acquires.polled(gateway, state, caller, NUMBER));
     }
 
     private ClaimState claim() {
