@@ -54,7 +54,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
         }
     }
 
-    /** No page reads a body, so none is waited for. */
+    /**
+     * Returns whether the request declares a body. No page reads one, so the response does not wait
+     * for it.
+     */
     private static boolean hasBody(HttpRequest request) {
         return HttpUtil.getContentLength(request, 0L) > 0
                 || HttpUtil.isTransferEncodingChunked(request);

@@ -28,7 +28,7 @@ public final class AdminListener implements AutoCloseable {
 
     private final EventLoopGroup loop = Sockets.loops(1, "admin-io");
 
-    /** Trusts nobody: this port asks for no credentials. */
+    /** No connection is ever trusted, because this port does not authenticate. */
     private final ConnectionLimit limit =
             new ConnectionLimit(
                     MAX_CONNECTIONS, AdminConnection.CLOSED, FileDescriptors.Use.MONITORING::admit);
@@ -36,7 +36,7 @@ public final class AdminListener implements AutoCloseable {
     /**
      * Binds the port and serves it.
      *
-     * @param tls null for a port without it
+     * @param tls the port's TLS configuration, or null for plaintext
      * @throws IOException if the address cannot be bound, for example because it is in use
      */
     public void open(InetSocketAddress address, AdminPages pages, @Nullable TlsPort tls)
@@ -72,7 +72,7 @@ public final class AdminListener implements AutoCloseable {
                                 : tls.entrance(PlainRefusal::replaceConnection),
                         new HttpServerCodec(),
                         rules,
-                        // After the decoder, so that single bytes do not count.
+                        // After the decoder, so that partial requests do not count.
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new AdminConnection(pages, rules));

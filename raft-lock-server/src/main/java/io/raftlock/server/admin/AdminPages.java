@@ -1,6 +1,6 @@
 package io.raftlock.server.admin;
 
-/** The pages served. Called on the admin thread. */
+/** The content served on the admin port. Called on the admin thread. */
 public interface AdminPages {
 
     /** Returns the metrics in the text format of Prometheus. */
@@ -12,8 +12,8 @@ public interface AdminPages {
     /**
      * The health of a node.
      *
-     * @param isServing whether the node leads or knows the leader
-     * @param text one line for people
+     * @param isServing whether the node is the leader or knows of one
+     * @param text a human-readable one-line description
      */
     record Health(boolean isServing, String text) {}
 }

@@ -6,7 +6,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Tells a caller without TLS that the port expects it, and closes the connection. */
+/** Tells a plaintext caller that the port requires TLS, and closes the connection. */
 final class PlainRefusal extends SimpleChannelInboundHandler<HttpRequest> {
     static void replaceConnection(ChannelPipeline pipeline) {
         pipeline.replace(AdminConnection.class, null, new PlainRefusal());

@@ -15,22 +15,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * One attempt at an acquire: asks, waits, and settles the outcome. Owned by the API's thread.
+ * One attempt at an acquire: sends it, waits, and settles the outcome. Owned by the API's thread.
  *
- * <p>A retry can be under way at another node, and a cancel also ends a hold. So an attempt that
- * gives up must not cancel what another has reported as granted. Both outcomes therefore claim the
- * request's spare number, which the cluster carries out once: giving up with a cancel of the
- * acquire, accepting with a cancel of nothing. A keep-alive then tells which came first.
+ * <p>A retry may be in progress at another node, and a cancel also ends a hold, so an attempt that
+ * gives up must not cancel a grant that another has reported. Both outcomes therefore use the
+ * request's spare number, which the cluster executes only once: giving up sends a cancel of the
+ * acquire, and accepting sends a no-op cancel. A keep-alive then reveals which came first.
  *
- * <p>If the caller hangs up, or wants to keep its place, the attempt settles nothing. The leader
- * then gives up in the same way, unless a repeat asks about the acquire in time.
+ * <p>If the caller disconnects or wants to keep its place in the queue, the attempt settles
+ * nothing. The leader then gives up in the same way, unless a retry polls the acquire in time.
  */
 final class Acquisition {
     private static final long NO_ACQUIRE = 0;
     private static final long MIN_POLL_MILLIS = 100;
     private static final long MAX_POLL_MILLIS = 1_000;
 
-    /** The reasons for ending a wait that tell a caller more than that it was not granted. */
+    /**
+     * The refusals of a wait that are reported as they are, because they say more than "not
+     * granted".
+     */
     private static final List<ErrorCode> WAIT_REFUSALS =
             List.of(ErrorCode.TOO_MANY_PERMITS, ErrorCode.DENIED, ErrorCode.DEADLOCK);
 
@@ -44,7 +47,7 @@ final class Acquisition {
     /** Completes when the wait is over: with true if the lock was granted. */
     private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
 
-    /** Why the cluster has ended the wait, if it has and says why. */
+    /** The cluster's reason for ending the wait, or null if it gave none. */
     private @Nullable ApiError refusal;
 
     Acquisition(
@@ -64,14 +67,14 @@ final class Acquisition {
 
     CompletableFuture<ObjectNode> run(long waitMillis) {
         gateway.watch(session, number.value(), this::pushed, waited);
-        Future<?> limit = gateway.schedule(() -> waited.complete(false), waitMillis);
+        Future<?> timeout = gateway.schedule(() -> waited.complete(false), waitMillis);
         call.abandoned().thenRun(() -> waited.complete(false));
         return acquire(waitMillis > 0 || keepsPlace)
                 .exceptionally(this::notAccepted)
                 .thenCompose(this::conclude)
                 .whenComplete(
                         (grant, failure) -> {
-                            limit.cancel(false);
+                            timeout.cancel(false);
                             waited.complete(false);
                         });
     }
@@ -79,7 +82,8 @@ final class Acquisition {
     private Response notAccepted(Throwable failure) {
         ApiError error = ApiError.of(failure);
         if (keepsPlace && error.is(ErrorCode.ALREADY_COMPLETED)) {
-            // A long wait can outlast the answer to its id. A keep-alive tells what became of it.
+            // A long wait can outlast the stored response for its id. A keep-alive reveals its
+            // state.
             return new Response.Queued(0);
         }
         throw error.is(ErrorCode.CANCELLED) ? notHeld() : error;
@@ -106,12 +110,16 @@ final class Acquisition {
                 .thenApply(settled -> outcome(settled.orElseThrow(this::stillWaiting)));
     }
 
-    /** Returns the keep-alive that tells how the acquire was settled; empty if it was not. */
+    /**
+     * Returns the keep-alive response that shows how the acquire was settled, or empty if it was
+     * left unsettled.
+     */
     private CompletableFuture<Optional<Response.KeptAlive>> settleOrPause(boolean isGranted) {
         if (isGranted && !call.abandoned().isDone()) {
             return settled(true);
         }
-        // Finds a grant whose push is late. The time for a repeat also runs from here.
+        // The keep-alive detects a grant whose push is late, and restarts the reconnect grace
+        // period.
         return keepAlive()
                 .thenCompose(
                         alive -> {
@@ -142,7 +150,7 @@ final class Acquisition {
         }
     }
 
-    /** A repeated acquire is answered with what has become of it, so it tells why it is gone. */
+    /** Resends the acquire to learn why it ended, since a retry returns its final outcome. */
     private void askWhyGone() {
         acquire(true)
                 .whenComplete(
@@ -162,7 +170,10 @@ final class Acquisition {
         waited.complete(false);
     }
 
-    /** Polls make up for pushes that were lost with a link, and keep the session alive. */
+    /**
+     * Schedules a poll. Polls recover pushes that were lost with a link, and keep the session
+     * alive.
+     */
     private void pollLater() {
         gateway.schedule(
                 this::poll,
@@ -200,7 +211,8 @@ final class Acquisition {
                             if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
                                 throw error;
                             }
-                            // The session has gone on too far: no attempt can cancel any more.
+                            // The id has left the session's retry window, so no attempt can cancel
+                            // the acquire now.
                             return new Response.Done();
                         });
     }

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves the requests of one HTTP connection, one at a time. Owned by the API's thread. */
 final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /** To read an answer and send the next request, however slowly the bytes trickle. */
+    /**
+     * The total time that a caller has to read a response and send its next request, even if bytes
+     * keep trickling.
+     */
     static final long IDLE_SECONDS = 30;
 
     private final Routes routes;
@@ -25,7 +28,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HttpRules rules;
     private @Nullable Future<?> idleTimer;
 
-    /** Set from the arrival of a request until its answer is written. */
+    /**
+     * Completes if the caller disconnects. Non-null from a request's arrival until its response is
+     * written.
+     */
     private @Nullable CompletableFuture<Boolean> abandoned;
 
     private boolean isLast;
@@ -37,7 +43,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         this.connections = connections;
     }
 
-    /** The caller speaks without TLS to a port that demands it. */
+    /** Marks this as a plaintext connection to a port that requires TLS. */
     void refusePlain() {
         lacksTls = true;
     }
@@ -59,7 +65,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
         if (abandoned != null || isLast) {
-            // Pipelining. Callers send again what is unanswered when the connection closes.
+            // A pipelined request. Callers resend unanswered requests when the connection closes.
             isLast = true;
             rules.acceptNoMore();
             ctx.channel().config().setAutoRead(false);
@@ -75,7 +81,8 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
             routes.answer(ctx.channel(), request, hangUp)
                     .thenAccept(response -> send(ctx, response));
         } else {
-            // Closing amid a long body would reset the connection before the caller has read why.
+            // Closing in the middle of a large body would reset the connection before the caller
+            // reads the error.
             isLast |= !objection.is(ApiError.Code.TOO_LARGE);
             send(ctx, Replies.error(objection));
         }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 final class ApiError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What the API itself can object to. The cluster's refusals have an {@link ErrorCode}. */
+    /** The errors raised by the API itself. The cluster's refusals have an {@link ErrorCode}. */
     enum Code {
         HTTPS_REQUIRED(400),
         UNAUTHENTICATED(401),
@@ -70,7 +70,8 @@ final class ApiError extends RuntimeException {
     }
 
     /**
-     * Returns what a future has failed with. Anything but an error of the API is a bug, and logged.
+     * Unwraps the failure of a future. Anything other than an {@code ApiError} is a bug, and is
+     * logged.
      */
     static ApiError of(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -102,7 +103,7 @@ final class ApiError extends RuntimeException {
         };
     }
 
-    /** Returns what to answer if an earlier step of the request may have taken effect. */
+    /** Returns the error to report if an earlier step of the request may have taken effect. */
     ApiError afterEffect() {
         return is(ErrorCode.SESSION_EXPIRED) || is(Code.OUTCOME_UNKNOWN)
                 ? this

@@ -22,7 +22,9 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The port of the HTTP API and the console. One thread owns all that is behind it. */
+/**
+ * Listens on the port of the HTTP API and the console. A single thread owns all of the API's state.
+ */
 public final class ApiListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 1_024;
     private static final long STOP_MILLIS = 1_000;
@@ -36,22 +38,22 @@ public final class ApiListener implements AutoCloseable {
     private final Routes routes;
 
     /**
-     * Makes the listener.
+     * Creates a listener that is not yet bound.
      *
-     * @param tls null for a node without it
+     * @param tls the node's TLS configuration, or null for plaintext
      */
     public ApiListener(ServerConfig config, ApiNode node, @Nullable NodeTls tls) {
         this.tls = tls == null ? null : tls.apiPort();
-        int most = Math.min(MAX_CONNECTIONS, config.limits().connections());
-        connections = new Connections(most);
+        int maxConnections = Math.min(MAX_CONNECTIONS, config.limits().connections());
+        connections = new Connections(maxConnections);
         EventLoop loop = loops.next();
         connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
         int links = Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
-        // The links of all members together leave the leader room for other clients.
+        // Limit the links so that all gateways together leave room on the leader for other clients.
         Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, links));
         endpoints.addAll(new SessionEndpoints(gateway).all());
-        // Waiters leave room for the releases that they wait for.
-        endpoints.addAll(new LockEndpoints(gateway, most - most / 4).all());
+        // Keep some connections free for the releases that waiters depend on.
+        endpoints.addAll(new LockEndpoints(gateway, maxConnections - maxConnections / 4).all());
         endpoints.addAll(new OperatorEndpoints(gateway).all());
         endpoints.addAll(new HistoryEndpoints(gateway, connector).all());
         endpoints.addAll(new NodeEndpoints(config, node, loop).all());

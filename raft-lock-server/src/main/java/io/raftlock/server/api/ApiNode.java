@@ -6,7 +6,7 @@ import io.raftlock.server.metrics.Activity;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What the API needs of its node. Called on the API's thread; nothing here blocks. */
+/** What the API needs from its node. Called on the API's thread; nothing here blocks. */
 public interface ApiNode {
     GatewayNode gateway();
 
@@ -16,6 +16,6 @@ public interface ApiNode {
     /** Returns whether the cluster can grant locks. */
     Response.Progress progress();
 
-    /** Returns what the node has measured since that time of day. */
+    /** Returns the activity sampled after the given wall-clock time. */
     Activity activity(long afterMillis);
 }

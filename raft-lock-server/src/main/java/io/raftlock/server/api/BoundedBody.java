@@ -13,11 +13,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 
 /**
- * Gathers the body of a request. One that is too long is skipped, and its request passed on as
- * failed.
+ * Aggregates a request body. An oversized body is skipped, and its request is passed on as failed.
  */
 final class BoundedBody extends HttpObjectAggregator {
-    /** A keep-alive for 500 holds with the longest names has 346 KiB. */
+    /** A keep-alive for 500 holds with the longest names takes 346 KiB. */
     static final int MAX_BYTES = 384 * 1024;
 
     private final LargeBodies large;

@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Keeps pages of other sites from using the API through the browser of somebody who can reach it.
- */
+/** Prevents other websites from calling the API through the browser of a user who can reach it. */
 final class BrowserGuard {
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]+]|[^:]+)(?::[0-9]{1,5})?");
 
@@ -35,7 +33,7 @@ final class BrowserGuard {
      */
     void requireOwnHost(HttpHeaders headers) {
         if (!headers.contains(HttpHeaderNames.HOST)) {
-            // HTTP/1.0 allows that, and no browser does it.
+            // HTTP/1.0 allows omitting the header, but no browser does.
             return;
         }
         Matcher authority = AUTHORITY.matcher(headers.get(HttpHeaderNames.HOST, ""));
@@ -55,7 +53,7 @@ final class BrowserGuard {
     }
 
     /**
-     * Refuses requests that another site has caused. Either scheme passes, as a proxy may end TLS.
+     * Refuses cross-origin requests. Both schemes are accepted, because a proxy may terminate TLS.
      */
     static void requireOwnOrigin(HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");

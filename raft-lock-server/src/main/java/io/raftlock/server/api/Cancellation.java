@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One attempt at a cancel. The number of an acquire depends on its mode, so it ends the acquire
- * under the number of each mode, whatever mode the caller has named. Owned by the API's thread.
+ * One attempt at a cancel. The number of an acquire depends on its mode, so the numbers of all
+ * modes are covered, whichever mode the caller specified. Owned by the API's thread.
  */
 final class Cancellation {
     private final Gateway gateway;
@@ -34,13 +34,16 @@ final class Cancellation {
                 .thenCompose(
                         live ->
                                 live.isEmpty()
-                                        ? afterEffect(forestallAll())
+                                        ? afterEffect(preemptAll())
                                         : forAll(live, this::cancel));
     }
 
-    /** The acquire has ended or has yet to arrive. It may arrive, and be collected, meanwhile. */
-    private CompletableFuture<Void> forestallAll() {
-        return forAll(acquires, this::forestall)
+    /**
+     * Preempts an acquire that has either ended or not arrived yet. Checks again afterwards,
+     * because it may arrive and be collected in the meantime.
+     */
+    private CompletableFuture<Void> preemptAll() {
+        return forAll(acquires, this::preempt)
                 .thenCompose(done -> findLive())
                 .thenCompose(live -> forAll(live, this::cancel));
     }
@@ -51,7 +54,10 @@ final class Cancellation {
                 .thenApply(alive -> acquires.stream().filter(each -> isLive(each, alive)).toList());
     }
 
-    /** A hold that an operator has freed is both granted and gone, until it passes on. */
+    /**
+     * Returns whether the acquire is waiting or granted. A force-released hold is reported as both
+     * granted and gone until the lock is handed over.
+     */
     private static boolean isLive(RequestNumber acquire, Response.KeptAlive alive) {
         return !alive.gone().contains(acquire.value())
                 || alive.grants().stream().anyMatch(grant -> grant.number() == acquire.value());
@@ -63,9 +69,10 @@ final class Cancellation {
     }
 
     /**
-     * Takes the acquire's spare number, which keeps the answers of a session within their limit.
+     * Cancels in advance using the acquire's spare number, which keeps the session's stored
+     * responses within their limit.
      */
-    private CompletableFuture<Response> forestall(RequestNumber acquire) {
+    private CompletableFuture<Response> preempt(RequestNumber acquire) {
         long answeredUpTo =
                 Math.min(acquire.answeredUpTo(), numberOfCancel(acquire).answeredUpTo());
         return ask(acquire.spare(), answeredUpTo, acquire)

@@ -8,23 +8,23 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds the HTTP connections. Idle ones make room for new ones, so they lock nobody out. Owned by
- * the API's thread.
+ * Limits the number of HTTP connections. Idle ones are evicted for new ones, so they cannot lock
+ * callers out. Owned by the API's thread.
  */
 final class Connections {
-    private final int most;
+    private final int maxConnections;
     private final Set<Channel> open = new HashSet<>();
 
-    /** The one that has been idle for longest comes first. */
+    /** The idle connections, longest idle first. */
     private final Set<Channel> idle = new LinkedHashSet<>();
 
-    Connections(int most) {
-        this.most = most;
+    Connections(int maxConnections) {
+        this.maxConnections = maxConnections;
     }
 
     /** Counts a new connection, or returns false if there is no room for it. */
     boolean admit(Channel channel) {
-        if (open.size() >= most || !FileDescriptors.Use.GATEWAY.admit(channel)) {
+        if (open.size() >= maxConnections || !FileDescriptors.Use.GATEWAY.admit(channel)) {
             if (idle.isEmpty()) {
                 return false;
             }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * An operation of the API, as {@code openapi.yaml} describes it.
  *
- * @param fields that its body or query may have
+ * @param fields the fields allowed in its body or query
  */
 record Endpoint(HttpMethod method, String path, Handler handler, List<String> fields) {
     /** Serves a call. Throws an {@link ApiError}, or fails with one. */

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a body or the parameters of a query. What is wrong with one is an {@link ApiError}
+ * The fields of a body or the parameters of a query. An invalid field causes an {@link ApiError}
  * that names it.
  */
 final class Fields {
@@ -90,16 +90,16 @@ final class Fields {
     }
 
     /**
-     * Reads a query.
+     * Parses a query string.
      *
-     * @param query with one character for each byte
+     * @param query the query decoded as ISO-8859-1, with one character per byte
      */
     static Fields ofQuery(QueryStringDecoder query, List<String> known) {
         ObjectNode values = Replies.object();
         try {
             for (Map.Entry<String, List<String>> each : query.parameters().entrySet()) {
                 if (each.getValue().size() > 1) {
-                    throw wrong(each.getKey(), "given once");
+                    throw invalidField(each.getKey(), "given once");
                 }
                 values.put(
                         each.getKey(),
@@ -116,10 +116,10 @@ final class Fields {
         return values.hasNonNull(field);
     }
 
-    /** Returns false if the field is missing. */
+    /** Returns a boolean field, or false if it is missing. */
     boolean flag(String field) {
         if (has(field) && !values.get(field).isBoolean()) {
-            throw wrong(field, "true or false, without quotes");
+            throw invalidField(field, "true or false, without quotes");
         }
         return values.path(field).booleanValue();
     }
@@ -131,28 +131,28 @@ final class Fields {
         return values.get(field);
     }
 
-    /** Returns a text that the protocol can carry. */
+    /** Returns a string field, after checking that the client protocol can encode it. */
     String text(String field) {
         String text = anyText(field, required(field));
         try {
             if (ExactText.encode(text).length > ProtocolLimits.MAX_METADATA_BYTES) {
-                throw wrong(
+                throw invalidField(
                         field,
                         "at most %d bytes of UTF-8".formatted(ProtocolLimits.MAX_METADATA_BYTES));
             }
         } catch (CharacterCodingException malformed) {
-            throw wrong(field, "a string without unpaired surrogates");
+            throw invalidField(field, "a string without unpaired surrogates");
         }
         return text;
     }
 
-    String text(String field, String otherwise) {
-        return has(field) ? text(field) : otherwise;
+    String text(String field, String defaultValue) {
+        return has(field) ? text(field) : defaultValue;
     }
 
     private static String anyText(String field, JsonNode value) {
         if (!value.isTextual()) {
-            throw wrong(field, "a string");
+            throw invalidField(field, "a string");
         }
         return value.textValue();
     }
@@ -160,40 +160,42 @@ final class Fields {
     String matching(String field, Pattern form, String expected) {
         String text = text(field);
         if (!form.matcher(text).matches()) {
-            throw wrong(field, expected);
+            throw invalidField(field, expected);
         }
         return text;
     }
 
-    List<String> texts(String field, int most) {
+    List<String> texts(String field, int max) {
         JsonNode list = values.path(field);
-        if (has(field) && (!list.isArray() || list.size() > most)) {
-            throw wrong(field, "a list of at most %d strings".formatted(most));
+        if (has(field) && (!list.isArray() || list.size() > max)) {
+            throw invalidField(field, "a list of at most %d strings".formatted(max));
         }
         return list.valueStream().map(each -> anyText(field, each)).toList();
     }
 
-    /** Returns a whole number; {@code least} is not negative. */
-    long number(String field, long least, long most) {
+    /** Returns an integer field within the inclusive range; {@code min} must not be negative. */
+    long number(String field, long min, long max) {
         JsonNode value = required(field);
         if (!isQuery && value.isTextual()) {
-            throw wrong(field, "a number without quotes, not a string");
+            throw invalidField(field, "a number without quotes, not a string");
         }
         if (value.isFloatingPointNumber()) {
-            throw wrong(field, "a whole number, without a decimal point or an exponent");
+            throw invalidField(field, "a whole number, without a decimal point or an exponent");
         }
         long number = isQuery || value.isIntegralNumber() ? parse(value.asText()) : -1;
-        if (number < least || number > most) {
-            throw wrong(field, "a whole number from %d to %d".formatted(least, most));
+        if (number < min || number > max) {
+            throw invalidField(field, "a whole number from %d to %d".formatted(min, max));
         }
         return number;
     }
 
-    long number(String field, long least, long most, long otherwise) {
-        return has(field) ? number(field, least, most) : otherwise;
+    long number(String field, long min, long max, long defaultValue) {
+        return has(field) ? number(field, min, max) : defaultValue;
     }
 
-    /** The result is negative if the text is no number, or too large. */
+    /**
+     * Parses decimal digits. Returns a negative value if the text is not a number or is too large.
+     */
     private static long parse(String text) {
         return DIGITS.matcher(text).matches() ? Long.parseUnsignedLong(text) : -1;
     }
@@ -201,7 +203,7 @@ final class Fields {
     long token() {
         long token = parse(text("token"));
         if (token <= 0) {
-            throw wrong("token", "the digits of a fencing token");
+            throw invalidField("token", "the digits of a fencing token");
         }
         return token;
     }
@@ -218,7 +220,7 @@ final class Fields {
         return SessionKey.parse(text("session"));
     }
 
-    static ApiError wrong(String field, String expected) {
+    static ApiError invalidField(String field, String expected) {
         return ApiError.malformed("\"%s\" must be %s".formatted(field, expected));
     }
 }

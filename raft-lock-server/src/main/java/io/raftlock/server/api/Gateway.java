@@ -19,18 +19,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks the leader in a caller's name, and asks again while leaders change: all requests must be
- * safe to repeat. Futures complete with the answer of a request that was done, and fail with an
+ * Sends requests to the leader on a caller's behalf, and retries across leader changes, so all
+ * requests must be idempotent. Futures complete with the response on success, and fail with an
  * {@link ApiError} otherwise. Owned by the API's thread.
  */
 final class Gateway {
-    /** For how long new attempts are made. An election may take about a second. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** How long a request is retried. An election may take about a second. */
+    private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Pauses start short, as a leader whose process has ended is replaced at once. */
+    /**
+     * The backoff starts short, because a leader whose process has exited is replaced immediately.
+     */
     private static final long FIRST_RETRY_MILLIS = 20;
 
-    private static final long LONGEST_RETRY_MILLIS = 100;
+    private static final long MAX_RETRY_MILLIS = 100;
 
     /** Leaders that speak this version of the protocol cancel uncollected acquires. */
     private static final int EXPIRY_VERSION = 3;
@@ -46,7 +48,7 @@ final class Gateway {
         this.links = links;
     }
 
-    /** Asks for what needs no session. */
+    /** Sends a request that needs no attached session. */
     CompletableFuture<Response> ask(HttpCaller caller, Request request) {
         SessionSecret secret = null;
         if (request instanceof Request.OpenSession open) {
@@ -61,14 +63,17 @@ final class Gateway {
         return new Exchange(caller, session.secret(), session, request).start();
     }
 
-    /** Keeps the session alive, and asks what has become of its acquires with these numbers. */
+    /** Renews the session and polls the state of the acquires with the given numbers. */
     CompletableFuture<Response.KeptAlive> keepAlive(
             HttpCaller caller, SessionKey session, List<Long> numbers) {
         return ask(caller, session, new Request.KeepAlive(session.id(), numbers))
                 .thenApply(Response.KeptAlive.class::cast);
     }
 
-    /** Passes on those pushes of the session that reach this node, until the future completes. */
+    /**
+     * Forwards the session's pushes that reach this node to the watcher, until the future
+     * completes.
+     */
     void watch(
             SessionKey session,
             long number,
@@ -86,21 +91,25 @@ final class Gateway {
                 });
     }
 
-    /** Tells the leader that the caller has left, unless a repeat of the acquire waits here. */
+    /**
+     * Tells the leader that the caller has left, unless a retry of the acquire is waiting at this
+     * node.
+     */
     void callerLeft(HttpCaller caller, SessionKey session, long number) {
         if (!watchers.getOrDefault(session.secret(), Map.of()).containsValue(number)) {
-            // Only a hint: without it, the acquire ends with its grace period.
+            // Only a hint: without it, the acquire is cancelled after the reconnect grace period.
             CompletableFuture<Response> unused =
                     ask(caller, session, new Request.CallerLeft(session.id(), number));
         }
     }
 
     /**
-     * Whether a wait of this session can keep a link, without which it would hear of its grant
-     * late.
+     * Returns whether the session can keep a link while it waits. Without one, it would learn of
+     * its grant late.
      */
     boolean hasRoomToWait(SessionKey session) {
-        return watchers.containsKey(session.secret()) || watchers.size() < links.mostWaiting();
+        return watchers.containsKey(session.secret())
+                || watchers.size() < links.maxWaitingSessions();
     }
 
     private Consumer<Response> toWatchers(SessionSecret session) {
@@ -109,7 +118,9 @@ final class Gateway {
                         .forEach(each -> each.accept(push));
     }
 
-    /** Whether the leader that answered last cancels the acquires that nobody asks about. */
+    /**
+     * Returns whether the leader that last responded cancels acquires that are no longer polled.
+     */
     boolean leaderExpiresAcquires() {
         return leaderVersion >= EXPIRY_VERSION;
     }
@@ -118,7 +129,7 @@ final class Gateway {
         return platform.schedule(task, delayMillis);
     }
 
-    /** The attempts at one request. */
+    /** One request and its retries. */
     private final class Exchange {
         private final HttpCaller caller;
         private final @Nullable SessionSecret secret;
@@ -126,7 +137,7 @@ final class Gateway {
         private final Request request;
         private final long beganNanos = platform.nanoTime();
         private final CompletableFuture<Response> result = new CompletableFuture<>();
-        private boolean mayBeDone;
+        private boolean mayHaveTakenEffect;
         private long retryMillis = FIRST_RETRY_MILLIS;
 
         Exchange(
@@ -203,8 +214,8 @@ final class Gateway {
         }
 
         /**
-         * Without its session, a link wastes the caller's quota. After a refusal, a new one has its
-         * credentials checked again.
+         * Returns whether to close the link. A link whose session has ended wastes the caller's
+         * quota, and reconnecting after a refusal gets the credentials checked again.
          */
         private boolean endsLink(Response answer) {
             return answer instanceof Response.SessionClosed
@@ -218,7 +229,7 @@ final class Gateway {
             } else if (answer instanceof Response.NotLeader) {
                 failed(Links.noLeader());
             } else if (answer instanceof Response.Unknown) {
-                mayBeDone = !(request instanceof Request.Inspection);
+                mayHaveTakenEffect = !(request instanceof Request.Inspection);
                 failed(Links.noLeader());
             } else {
                 result.complete(answer);
@@ -237,14 +248,17 @@ final class Gateway {
             }
         }
 
-        /** The attempt says nothing about earlier ones. */
+        /**
+         * Retries or fails the request, after an error that does not reveal whether earlier
+         * attempts took effect.
+         */
         private void failed(ApiError error) {
-            boolean mayPass = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
-            if (mayPass && platform.nanoTime() - beganNanos < PATIENCE_NANOS) {
+            boolean isTransient = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
+            if (isTransient && platform.nanoTime() - beganNanos < RETRY_TIMEOUT_NANOS) {
                 schedule(this::attempt, retryMillis);
-                retryMillis = Math.min(LONGEST_RETRY_MILLIS, retryMillis + retryMillis / 4);
+                retryMillis = Math.min(MAX_RETRY_MILLIS, retryMillis + retryMillis / 4);
             } else {
-                result.completeExceptionally(mayBeDone ? error.afterEffect() : error);
+                result.completeExceptionally(mayHaveTakenEffect ? error.afterEffect() : error);
             }
         }
     }

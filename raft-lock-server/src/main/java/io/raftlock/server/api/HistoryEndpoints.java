@@ -95,7 +95,7 @@ final class HistoryEndpoints {
         long since = time(fields, "since");
         long until = time(fields, "until");
         if (until != 0 && until < since) {
-            throw Fields.wrong("until", "no earlier than \"since\"");
+            throw Fields.invalidField("until", "no earlier than \"since\"");
         }
         return new HistoryQuery(
                 fields.has("name") ? fields.name().value() : fields.text("prefix", ""),
@@ -117,7 +117,7 @@ final class HistoryEndpoints {
             String text = fields.text(field).replace(' ', '+');
             return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
         } catch (DateTimeParseException | ArithmeticException invalid) {
-            throw Fields.wrong(field, "a time with its zone, such as 2026-12-30T03:12:00Z");
+            throw Fields.invalidField(field, "a time with its zone, such as 2026-12-30T03:12:00Z");
         }
     }
 
@@ -126,7 +126,7 @@ final class HistoryEndpoints {
         try {
             return cursor.isEmpty() ? HoldRecord.Id.OPEN : HoldRecord.Id.parse(cursor);
         } catch (IllegalArgumentException invalid) {
-            throw Fields.wrong("cursor", "the cursor of the previous page");
+            throw Fields.invalidField("cursor", "the cursor of the previous page");
         }
     }
 
@@ -137,7 +137,8 @@ final class HistoryEndpoints {
                 Arrays.stream(LockActivity.Measure.values())
                         .filter(measure -> measure.word().equals(word))
                         .findFirst()
-                        .orElseThrow(() -> Fields.wrong("by", "grants, failed-tries or waiting"));
+                        .orElseThrow(
+                                () -> Fields.invalidField("by", "grants, failed-tries or waiting"));
         Request request =
                 new Request.ListBusiest(
                         call.caller().adminSecret(),

@@ -13,9 +13,9 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Names a hold within its session. The caller keeps it, so that no node has to.
+ * Identifies a hold within its session. The caller stores it, so that no node has to.
  *
- * @param number of the acquire, which is the number of the owner too
+ * @param number the acquire's request number, which is also the owner number
  */
 record HoldKey(long number, long token, LockName name) {
     static HoldKey parse(String text) {

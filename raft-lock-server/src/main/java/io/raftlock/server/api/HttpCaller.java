@@ -12,12 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Who makes a request. Nothing is checked here: the leader does that.
+ * The sender of an HTTP request. The leader verifies its credentials; the gateway does not.
  *
  * @param host the IP address from which the request came
- * @param certificateName common name in the certificate that was shown, or empty
- * @param login of a user, or null
- * @param adminSecret or empty
+ * @param certificateName the common name of the client certificate, or empty
+ * @param login the user's credentials, or null
+ * @param adminSecret the admin secret, or empty
  */
 record HttpCaller(String host, String certificateName, @Nullable Login login, String adminSecret)
         implements GatewayCaller {

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds how many connections are amid a large body. The slowest makes room for a new one, so
- * unfinished bodies lock nobody out. Owned by the API's thread.
+ * Limits how many connections may be receiving a large body. The oldest upload is evicted for a new
+ * one, so unfinished uploads cannot lock callers out. Owned by the API's thread.
  */
 final class LargeBodies {
     /** Any connection may send a body of up to this size. */
@@ -15,7 +15,7 @@ final class LargeBodies {
 
     static final int MAX_AT_ONCE = 32;
 
-    /** The one that began first comes first. */
+    /** The uploads in progress, oldest first. */
     private final Set<Channel> receiving = new LinkedHashSet<>();
 
     void receiving(Channel channel) {

@@ -21,28 +21,28 @@ import java.util.function.Predicate;
  * API's thread.
  */
 final class Links {
-    /** Requests share a link only if they show the same credentials and secret. */
+    /** Requests share a link only if they have the same credentials and session secret. */
     private record Key(HttpCaller caller, @Nullable SessionSecret session) {}
 
     private final GatewayNode node;
     private final GatewayPlatform platform;
-    private final int most;
+    private final int maxLinks;
 
-    /** The one that was used longest ago comes first. */
+    /** The open links, least recently used first. */
     private final Map<Key, Link> links = new LinkedHashMap<>(16, 0.75f, true);
 
     private String leaderId = "";
 
-    Links(GatewayNode node, GatewayPlatform platform, int most) {
+    Links(GatewayNode node, GatewayPlatform platform, int maxLinks) {
         this.node = node;
         this.platform = platform;
-        this.most = most;
+        this.maxLinks = maxLinks;
     }
 
     /**
      * Returns a link to the leader, which may still be connecting.
      *
-     * @throws ApiError if there can be none now
+     * @throws ApiError if no link can be opened now
      */
     Link get(
             HttpCaller caller,
@@ -58,7 +58,7 @@ final class Links {
         if (known != null) {
             return known;
         }
-        if (links.size() >= most
+        if (links.size() >= maxLinks
                 || (!leadership.leading() && !FileDescriptors.Use.CLIENT.tryTake())) {
             oldestIdle(isWaiting.negate())
                     .or(() -> oldestIdle(any -> true))
@@ -92,9 +92,12 @@ final class Links {
                 .findFirst();
     }
 
-    /** Returns how many sessions may wait. They leave links for the releases that they wait for. */
-    int mostWaiting() {
-        return most - most / 4;
+    /**
+     * Returns how many sessions may wait. The remaining links are kept for the releases that they
+     * depend on.
+     */
+    int maxWaitingSessions() {
+        return maxLinks - maxLinks / 4;
     }
 
     private ApiError certificateAtFollower() {

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 
 /** Acquires, extends and releases locks. Owned by the API's thread. */
 final class LockEndpoints {
-    /** A wait keeps its session alive, also that of a caller who has vanished without a trace. */
+    /**
+     * Waits are bounded because they keep the session alive, even if the caller has silently
+     * disappeared.
+     */
     private static final long MAX_WAIT_MILLIS = 300_000;
 
     private static final List<String> MODES = List.of("mutex", "read", "write", "semaphore");
@@ -98,7 +101,7 @@ final class LockEndpoints {
                     (int) fields.number("permits", 1, LockMode.MAX_PERMITS, 1), limit);
         }
         if (fields.has("permits") || fields.has("limit")) {
-            throw Fields.wrong("mode", "semaphore if permits or a limit are given");
+            throw Fields.invalidField("mode", "semaphore if permits or a limit are given");
         }
         return switch (mode) {
             case "read" -> LockMode.READ;
@@ -133,7 +136,10 @@ final class LockEndpoints {
                 .thenCompose(extended -> confirm(call.caller(), session, hold));
     }
 
-    /** The answer to a retry is the first one, and the hold may have changed since. */
+    /**
+     * Reads the hold's current state. A retry gets the original response, and the hold may have
+     * changed since.
+     */
     private CompletableFuture<ObjectNode> confirm(
             HttpCaller caller, SessionKey session, HoldKey hold) {
         return gateway.keepAlive(caller, session, List.of(hold.number()))

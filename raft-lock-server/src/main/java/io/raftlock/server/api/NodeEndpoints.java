@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What a node tells by itself, also without a leader. Open to everybody, like its status and
- * metrics.
+ * The endpoints that a node serves locally, even without a leader. Like its status and metrics,
+ * they need no authentication.
  */
 final class NodeEndpoints {
     static final String HEALTH = "/health";
@@ -40,7 +40,9 @@ final class NodeEndpoints {
                 Endpoint.get("/v1/activity", this::activity, "after"));
     }
 
-    /** Gives no reasons, since pages of any site can read it. */
+    /**
+     * Reports health without details, because this endpoint is exempt from the cross-site checks.
+     */
     private CompletableFuture<ObjectNode> health() {
         if (!node.gateway().leadership().isServing(config.nodeId())) {
             throw new ApiError(

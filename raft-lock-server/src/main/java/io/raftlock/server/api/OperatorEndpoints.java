@@ -55,7 +55,7 @@ final class OperatorEndpoints {
                 Endpoint.post("/v1/end-session", this::endSession, "id", "reason"));
     }
 
-    /** Asks with the admin secret that the caller has shown, if any. */
+    /** Sends the request with the caller's admin secret, if any. */
     private CompletableFuture<Response> ask(Call call, Function<String, Request> request) {
         return gateway.ask(call.caller(), request.apply(call.caller().adminSecret()));
     }
@@ -176,7 +176,10 @@ final class OperatorEndpoints {
         return new SessionId(HexFormat.fromHexDigitsToLong(digits));
     }
 
-    /** If another node leads, its audit line has the address of this one and not the caller's. */
+    /**
+     * Logs the caller's address, because a remote leader's audit log shows only this node's
+     * address.
+     */
     private static ObjectNode audited(Call call, String what) {
         AUDIT.info("{} was asked for over HTTP from {}", what, call.caller().host());
         return Replies.object();

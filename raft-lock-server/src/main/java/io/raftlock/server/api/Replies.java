@@ -13,7 +13,7 @@ import io.netty.handler.codec.http.HttpVersion;
 
 import java.nio.charset.StandardCharsets;
 
-/** Makes the responses, each with the headers that keep browsers safe. */
+/** Builds HTTP responses with browser security headers. */
 final class Replies {
     static final String JSON = "application/json";
 

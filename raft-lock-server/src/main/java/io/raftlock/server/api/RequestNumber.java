@@ -2,15 +2,15 @@ package io.raftlock.server.api;
 
 import io.raftlock.server.wire.HttpNumbers;
 
-/** The number under which the cluster carries a request out once; see {@link HttpNumbers}. */
+/** The number by which the cluster deduplicates a request; see {@link HttpNumbers}. */
 record RequestNumber(long value) {
     static final int WINDOW = HttpNumbers.WINDOW;
 
     /**
-     * Derives the number.
+     * Derives the request number.
      *
-     * @param field that has the id
-     * @param subject what is asked
+     * @param field the name of the field that contains the id
+     * @param subject a description of the operation
      */
     static RequestNumber of(Fields fields, String field, String subject) {
         return new RequestNumber(HttpNumbers.of(id(fields, field), subject));

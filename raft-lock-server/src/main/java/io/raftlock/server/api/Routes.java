@@ -83,7 +83,10 @@ final class Routes {
         return serve(endpoint, new Call(caller, fields(endpoint, request, target), abandoned));
     }
 
-    /** Ignores host, origin, credentials and query: load balancers choose their own. */
+    /**
+     * Serves a health probe. Ignores host, origin, credentials and query, because load balancers
+     * choose their own.
+     */
     private static CompletableFuture<FullHttpResponse> probe(
             Endpoint endpoint, Channel from, CompletableFuture<Boolean> abandoned) {
         return serve(endpoint, new Call(caller(from, null), Fields.none(), abandoned));

@@ -26,7 +26,8 @@ final class SessionEndpoints {
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * Keep-alives with large bodies that wait for the leader, which has yet to check the caller.
+     * The number of large keep-alives waiting for the leader, which has not yet authenticated their
+     * callers.
      */
     private int largeKeepAlives;
 

@@ -7,7 +7,9 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** All that a node needs to speak for a session. The caller keeps it, so that no node has to. */
+/**
+ * Everything that a node needs to act for a session. The caller stores it, so that no node has to.
+ */
 record SessionKey(SessionId id, SessionSecret secret, long ttlMillis) {
     private static final Pattern FORM =
             Pattern.compile("([0-9a-f]{1,16})\\.([0-9]{1,9})\\.([0-9a-f]{32})");
@@ -24,7 +26,7 @@ record SessionKey(SessionId id, SessionSecret secret, long ttlMillis) {
                 Long.parseLong(parts.group(2)));
     }
 
-    /** Returns the secret that 32 hexadecimal digits stand for. */
+    /** Parses a secret from 32 hexadecimal digits. */
     static SessionSecret secret(String digits) {
         return new SessionSecret(
                 HexFormat.fromHexDigitsToLong(digits, 0, 16),

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The console and the description of the API, from the class path. Owned by the API's thread. */
+/**
+ * Serves the console and the OpenAPI description from the class path. Owned by the API's thread.
+ */
 final class StaticFiles {
     private static final String FOLDER = "/io/raftlock/server";
     private static final String CONSOLE = "/console/";
@@ -34,7 +36,7 @@ final class StaticFiles {
                     "yaml",
                     "application/yaml");
 
-    /** Has only files that exist, so that callers cannot fill it. */
+    /** Caches only files that exist, so that callers cannot grow it without bound. */
     private final Map<String, byte[]> files = new HashMap<>();
 
     Optional<FullHttpResponse> find(String path) {

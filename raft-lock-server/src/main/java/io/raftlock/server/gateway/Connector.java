@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens links to the leader. They never show the node's certificate: a caller has only its own
- * rights. Owned by the gateway's thread.
+ * Opens links to the leader. They never present the node's certificate, so a caller has only its
+ * own rights. Owned by the gateway's thread.
  */
 public final class Connector implements GatewayPlatform {
     private static final int CONNECT_MILLIS = 1_000;
@@ -41,7 +41,7 @@ public final class Connector implements GatewayPlatform {
     private final Bootstrap sockets;
     private final LocalAddress ownPort = new LocalAddress("raft-lock-" + UUID.randomUUID());
 
-    /** For whom each link within the process is, by its address. */
+    /** The caller behind each in-process link, by the link's local address. */
     private final Map<SocketAddress, GatewayCaller> callers = new HashMap<>();
 
     private long count;
@@ -53,7 +53,10 @@ public final class Connector implements GatewayPlatform {
         sockets = Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
-    /** Prepares links to this node. For the thread that starts it. */
+    /**
+     * Binds the in-process endpoint for links to this node. Called by the thread that starts the
+     * node.
+     */
     public void open() {
         new ServerBootstrap()
                 .group(loop)
@@ -101,7 +104,7 @@ public final class Connector implements GatewayPlatform {
         return address.isEmpty() ? null : to(HostPort.parse(address), caller);
     }
 
-    /** Opens a link to the node with that client address, whether or not it leads. */
+    /** Opens a link to the node with that client address, whether or not it is the leader. */
     public Link toNode(String address, GatewayCaller caller) {
         return to(HostPort.parse(address), caller);
     }

@@ -4,12 +4,15 @@ import io.raftlock.protocol.Login;
 
 import org.jspecify.annotations.Nullable;
 
-/** In whose name a gateway asks. Nothing is checked here: the leader does that. */
+/**
+ * The caller on whose behalf a gateway sends requests. The leader verifies its credentials; the
+ * gateway does not.
+ */
 public interface GatewayCaller {
-    /** Returns where the caller is and which port it uses, for logs. */
+    /** Returns the caller's address and the name of the port it uses, for logs. */
     String address();
 
-    /** Returns the common name in the certificate that was shown, or an empty text. */
+    /** Returns the common name of the client certificate, or an empty string. */
     String certificateName();
 
     @Nullable Login login();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Future;
 
 /**
- * Everything through which a gateway meets time and the leader. The simulation replaces it. Owned
- * by the gateway's thread.
+ * A gateway's clock, timers and connections to the leader, which the simulation replaces. Owned by
+ * the gateway's thread.
  */
 public interface GatewayPlatform {
     long nanoTime();

@@ -23,7 +23,7 @@ public final class Link {
     /** During a rolling upgrade, the leader may be older than this node. */
     private static final int OLDEST_VERSION = 2;
 
-    private static final long ANSWER_MILLIS = 3_000;
+    private static final long RESPONSE_TIMEOUT_MILLIS = 3_000;
     private static final long IDLE_MILLIS = 15_000;
     private static final Response BROKEN = new Response.Unknown("the leader does not answer");
 
@@ -34,7 +34,7 @@ public final class Link {
     private @Nullable SessionId attached;
     private @Nullable Future<?> idleTimer;
 
-    /** Starts to connect. */
+    /** Opens the underlying connection asynchronously. */
     public interface Dialer {
         Connection dial(Request.Hello hello, Consumer<Response> pushes);
     }
@@ -72,14 +72,14 @@ public final class Link {
                 : CompletableFuture.completedFuture(Conversation.TOO_OLD);
     }
 
-    /** Closes the link if the answer is late, or if no other request follows for a while. */
+    /** Sets timers that close the link if the response is late or the link stays idle. */
     private CompletableFuture<Response> await(CompletableFuture<Response> answer) {
         stopIdleTimer();
         idleTimer = platform.schedule(this::close, IDLE_MILLIS);
-        Future<?> limit = platform.schedule(this::close, ANSWER_MILLIS);
+        Future<?> timeout = platform.schedule(this::close, RESPONSE_TIMEOUT_MILLIS);
         return answer.handle(
                 (response, failure) -> {
-                    limit.cancel(false);
+                    timeout.cancel(false);
                     return failure == null ? observe(response) : BROKEN;
                 });
     }
@@ -97,7 +97,7 @@ public final class Link {
         } else if (response instanceof Response.SessionOpened opened) {
             attached = opened.session();
         } else if (response instanceof Response.NotLeader) {
-            // The node has forgotten the attachment, even if it leads again.
+            // The node has dropped the attachment, even if it becomes the leader again.
             close();
         }
         return response;

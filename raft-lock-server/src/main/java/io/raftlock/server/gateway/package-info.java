@@ -1,4 +1,4 @@
-/** What the HTTP API and the Redis port share: links to the leader, in a caller's name. */
+/** Links to the leader on behalf of callers, shared by the HTTP API and the Redis port. */
 @NullMarked
 package io.raftlock.server.gateway;
 

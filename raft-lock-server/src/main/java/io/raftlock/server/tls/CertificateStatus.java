@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What operators need to know of the certificates that a node has in use.
+ * The status of the certificates that a node is using.
  *
- * @param ca of the CA in the node's chain that expires first
- * @param isRenewalRefused whether the files have changed, and cannot be used
+ * @param ca the validity of the first CA in the node's chain to expire
+ * @param isRenewalRefused whether the files have changed but cannot be used
  */
 public record CertificateStatus(Validity node, Validity ca, boolean isRenewalRefused) {
 
-    /** Returns a sentence for each certificate that has expired, or soon will. */
+    /** Returns a warning for each certificate that has expired, or soon will. */
     public List<String> expiryWarnings(Instant now) {
         return Stream.of(
                         node.warning("the node's certificate", now),

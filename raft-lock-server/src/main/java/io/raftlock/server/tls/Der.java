@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** Values in DER, as far as certificates need them. */
+/** Encodes the subset of ASN.1 DER that certificates need. */
 final class Der {
     private static final int BOOLEAN = 0x01;
     private static final int INTEGER = 0x02;
@@ -18,7 +18,7 @@ final class Der {
     private static final int GENERALIZED_TIME = 0x18;
     private static final int SEQUENCE = 0x30;
 
-    /** Tags whose meaning depends on where they are, for single values and for sequences. */
+    /** The context-specific tags, for primitive and for constructed values. */
     private static final int CONTEXT = 0x80;
 
     private static final int CONTEXT_SEQUENCE = 0xA0;
@@ -26,7 +26,7 @@ final class Der {
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    /** From here on, two digits for the year are not enough. */
+    /** The first instant that cannot be encoded with a two-digit year. */
     private static final Instant YEAR_2050 = Instant.parse("2050-01-01T00:00:00Z");
 
     private Der() {}
@@ -43,7 +43,7 @@ final class Der {
         return value(CONTEXT_SEQUENCE + number, values);
     }
 
-    static byte[] truth() {
+    static byte[] booleanTrue() {
         return value(BOOLEAN, new byte[] {(byte) 0xFF});
     }
 
@@ -52,7 +52,9 @@ final class Der {
     }
 
     /**
-     * @param unusedBits of the last byte
+     * Encodes a bit string.
+     *
+     * @param unusedBits the number of unused bits in the last byte
      */
     static byte[] bits(int unusedBits, byte[] bytes) {
         return value(BIT_STRING, new byte[] {(byte) unusedBits}, bytes);

@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts failed handshakes, and says what was wrong: once a minute for each host and reason, as
- * whoever fails tries again at once. For use by any thread.
+ * Counts and logs failed handshakes. Each host and reason is logged at most once a minute, because
+ * a failing peer retries immediately. For use by any thread.
  */
 final class HandshakeLog {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPEAT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_KEPT = 1_000;
 
     private final AtomicLong failures = new AtomicLong();
@@ -27,9 +27,9 @@ final class HandshakeLog {
     private final Map<String, Long> loggedNanos = new LinkedHashMap<>();
 
     /**
-     * A caller was refused.
+     * Records a refused inbound connection.
      *
-     * @param reason a sentence without its subject, the caller
+     * @param reason a phrase that follows "it", meaning the caller
      */
     void refused(String port, Channel caller, String reason) {
         failures.incrementAndGet();
@@ -41,9 +41,9 @@ final class HandshakeLog {
     }
 
     /**
-     * Another node could not be connected to.
+     * Records a failed connection to another node.
      *
-     * @param reason a sentence without its subject, the other node
+     * @param reason a phrase that follows "it", meaning the other node
      */
     void notConnected(String node, String reason) {
         failures.incrementAndGet();
@@ -59,7 +59,7 @@ final class HandshakeLog {
     private synchronized boolean isDue(String line) {
         long now = System.nanoTime();
         Long last = loggedNanos.get(line);
-        if (last != null && now - last < AGAIN_NANOS) {
+        if (last != null && now - last < REPEAT_INTERVAL_NANOS) {
             return false;
         }
         loggedNanos.remove(line);

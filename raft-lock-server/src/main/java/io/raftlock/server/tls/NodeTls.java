@@ -33,24 +33,30 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS on the ports of one node, in version 1.3 alone. Files that change are read again within
- * seconds; connections that are open stay so.
+ * TLS for a node's ports; only TLS 1.3 is supported. Changed files are reloaded within seconds,
+ * without closing open connections.
  */
 public final class NodeTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
-    private static final long LOOK_SECONDS = 2;
+    private static final long RELOAD_INTERVAL_SECONDS = 2;
 
-    /** For callers, who may be many at once after a failover. */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    /** Generous, because many clients may connect at once after a failover. */
+    private static final Duration CLIENT_HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** For nodes. Their port has few places, and an election waits for them. */
-    private static final Duration NODE_LIMIT = Duration.ofSeconds(3);
+    /**
+     * Short, because the Raft port has few connection slots and elections wait for these
+     * handshakes.
+     */
+    private static final Duration NODE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Handshakes take a millisecond of a processor each, and leave the others to the node. */
+    /**
+     * A handshake takes about a millisecond of CPU time. The cap leaves processors for the rest of
+     * the node.
+     */
     private static final int THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
-    /** What is made of the files, for each port and for connections to other nodes. */
+    /** The TLS contexts built from the files, for each port and for outbound connections. */
     private record Contexts(
             SslContext clients,
             SslContext admin,
@@ -68,14 +74,14 @@ public final class NodeTls implements AutoCloseable {
     private final HandshakeLog log = new HandshakeLog();
     private final ExecutorService threads = pool(THREADS, "tls");
 
-    /** Apart from the others, so that a storm of clients delays no election. */
+    /** A separate pool, so that a storm of client handshakes cannot delay an election. */
     private final ExecutorService nodeThreads = pool(THREADS, "tls-raft");
 
-    private final ScheduledExecutorService looks =
+    private final ScheduledExecutorService reloader =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
 
     /**
-     * Reads the files.
+     * Loads the certificate, key and CA files.
      *
      * @throws ConfigException if one cannot be used
      */
@@ -84,10 +90,10 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * Reads the files.
+     * Loads the certificate, key and CA files.
      *
      * @param requiresUsage whether certificates of nodes must have an extended key usage
-     * @param hosts by which others connect to this node
+     * @param hosts the hosts by which others connect to this node
      * @throws ConfigException if a file cannot be used
      */
     public NodeTls(Tls settings, boolean requiresUsage, List<String> hosts) {
@@ -100,37 +106,42 @@ public final class NodeTls implements AutoCloseable {
                             List.of(settings.certificate(), settings.key(), settings.authority()),
                             () -> read(settings, requiresUsage),
                             this::renew);
-        } catch (IllegalArgumentException wrong) {
-            throw new ConfigException("tls", String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
         }
-        // Only a warning: clients may all come by another name, and a single node has no peers.
+        // Only a warning: clients may all connect by another name, and a single node has no peers.
         X509Certificate certificate = contexts.get().certificate();
         this.hosts.stream()
                 .filter(host -> !PeerCertificate.isFor(certificate, host))
-                .forEach(host -> LOG.warn("{}", notFor(settings, certificate, host)));
+                .forEach(host -> LOG.warn("{}", hostMismatch(settings, certificate, host)));
         ScheduledFuture<?> unused =
-                looks.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+                reloader.scheduleWithFixedDelay(
+                        this::look, 0, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Takes changed files into use, and warns of expiry. */
+    /** Reloads changed files, and warns about expiring certificates. */
     synchronized void look() {
         contexts.look();
         expiry.check(status(), Instant.now());
     }
 
-    /** Reads changed files, whose certificate must not lose a host of this node. */
+    /**
+     * Loads the changed files. The new certificate must cover every host of this node that the
+     * current one covers.
+     */
     private Contexts renew(Contexts inUse) {
         Contexts renewed = read(settings, requiresUsage);
         for (String host : hosts) {
             if (PeerCertificate.isFor(inUse.certificate(), host)
                     && !PeerCertificate.isFor(renewed.certificate(), host)) {
-                throw new IllegalArgumentException(notFor(settings, renewed.certificate(), host));
+                throw new IllegalArgumentException(
+                        hostMismatch(settings, renewed.certificate(), host));
             }
         }
         return renewed;
     }
 
-    private static String notFor(Tls settings, X509Certificate certificate, String host) {
+    private static String hostMismatch(Tls settings, X509Certificate certificate, String host) {
         return ("the certificate in %s is for %s, not for %s, which is this node's host in"
                         + " \"members\": issue one with the subject alternative name %s")
                 .formatted(
@@ -140,7 +151,7 @@ public final class NodeTls implements AutoCloseable {
                         PeerCertificate.alternativeNameFor(host));
     }
 
-    /** Returns the state of the certificates in use. For any thread. */
+    /** Returns the state of the certificates in use. For use by any thread. */
     public CertificateStatus status() {
         Contexts inUse = contexts.get();
         return new CertificateStatus(
@@ -169,8 +180,8 @@ public final class NodeTls implements AutoCloseable {
     public static void check(Tls settings, boolean requiresUsage) {
         try {
             Contexts unused = read(settings, requiresUsage);
-        } catch (IllegalArgumentException wrong) {
-            throw new ConfigException("tls", String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -182,7 +193,7 @@ public final class NodeTls implements AutoCloseable {
     public static void checkHost(Tls settings, String host) {
         X509Certificate own = Identity.read(settings.certificate(), settings.key()).chain().get(0);
         if (!PeerCertificate.isFor(own, host)) {
-            throw new ConfigException("tls.certificate", notFor(settings, own, host));
+            throw new ConfigException("tls.certificate", hostMismatch(settings, own, host));
         }
     }
 
@@ -229,49 +240,49 @@ public final class NodeTls implements AutoCloseable {
                 .build();
     }
 
-    /** Returns TLS for the port for clients, who may show a certificate. */
+    /** Returns TLS for the client port, where a client certificate is optional. */
     public TlsPort clientPort() {
-        return port("client port", Contexts::clients, threads, LIMIT);
+        return port("client port", Contexts::clients, threads, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
-    /** Returns TLS for the port of the HTTP API, whose callers may show a certificate. */
+    /** Returns TLS for the HTTP API port, where a client certificate is optional. */
     public TlsPort apiPort() {
-        return port("API port", Contexts::clients, threads, LIMIT);
+        return port("API port", Contexts::clients, threads, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
     /** Returns TLS for the Redis port, which asks for no certificate. */
     public TlsPort redisPort() {
-        return port("Redis port", Contexts::admin, threads, LIMIT);
+        return port("Redis port", Contexts::admin, threads, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
-    /** Returns TLS for the HTTP port, which asks for no certificate. */
+    /** Returns TLS for the admin port, which asks for no certificate. */
     public TlsPort adminPort() {
-        return port("HTTP port", Contexts::admin, threads, LIMIT);
+        return port("HTTP port", Contexts::admin, threads, CLIENT_HANDSHAKE_TIMEOUT);
     }
 
-    /** Returns TLS for the port for other nodes, who must show the certificate of a server. */
+    /** Returns TLS for the Raft port, where peers must present a server certificate. */
     public TlsPort nodePort() {
-        return port("raft port", Contexts::nodes, nodeThreads, NODE_LIMIT);
+        return port("raft port", Contexts::nodes, nodeThreads, NODE_HANDSHAKE_TIMEOUT);
     }
 
     private TlsPort port(
             String name,
             Function<Contexts, SslContext> context,
             ExecutorService executor,
-            Duration limit) {
+            Duration timeout) {
         return new TlsPort(
                 name,
                 caller ->
                         context.apply(contexts.get())
                                 .newHandler(caller.alloc(), whileOpen(caller, executor)),
-                limit,
+                timeout,
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
     }
 
     /**
-     * Skips the handshakes of callers who have given up: in a storm, they would make the next ones
-     * give up too.
+     * Returns an executor that skips handshake tasks once the caller has disconnected. In a
+     * connection storm, that wasted work would make later callers time out too.
      */
     static Executor whileOpen(Channel caller, Executor threads) {
         return step ->
@@ -288,7 +299,7 @@ public final class NodeTls implements AutoCloseable {
         return links(Contexts::toNodes, nodeThreads);
     }
 
-    /** Returns TLS for connections that are made for a caller, and so show no certificate. */
+    /** Returns TLS for connections opened on a caller's behalf, which present no certificate. */
     public TlsLinks anonymousLinks() {
         return links(Contexts::anonymous, threads);
     }
@@ -297,19 +308,19 @@ public final class NodeTls implements AutoCloseable {
         return new TlsLinks(
                 (allocator, host, port) ->
                         client.apply(contexts.get())
-                                .handler(allocator, host, port, executor, NODE_LIMIT),
+                                .handler(allocator, host, port, executor, NODE_HANDSHAKE_TIMEOUT),
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
     }
 
-    /** Returns how many handshakes have failed since the start. For any thread. */
+    /** Returns how many handshakes have failed since startup. For use by any thread. */
     public long failedHandshakes() {
         return log.failures();
     }
 
     @Override
     public void close() {
-        looks.shutdownNow();
+        reloader.shutdownNow();
         threads.shutdownNow();
         nodeThreads.shutdownNow();
     }

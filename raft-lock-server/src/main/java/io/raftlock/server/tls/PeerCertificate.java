@@ -21,7 +21,7 @@ import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.security.auth.x500.X500Principal;
 
-/** The certificate that the other end of a connection has shown. */
+/** Inspects the certificate presented by the remote end of a connection. */
 public final class PeerCertificate {
     // Types of subject alternative names.
     private static final int DNS_NAME = 2;
@@ -30,19 +30,19 @@ public final class PeerCertificate {
     private PeerCertificate() {}
 
     /**
-     * Returns the most specific common name (CN) in the certificate; empty if the other end has
-     * shown none. The handshake has checked that an authority of this node has signed it.
+     * Returns the most specific common name (CN) in the peer's certificate, or empty if it
+     * presented none. The handshake has verified that a trusted CA signed the certificate.
      */
     public static Optional<String> commonName(Channel channel) {
-        return shown(channel).flatMap(PeerCertificate::commonName);
+        return presented(channel).flatMap(PeerCertificate::commonName);
     }
 
     /**
-     * Returns why the certificate is not for that host, as a sentence without its subject. Empty if
-     * it is, or if the connection has none.
+     * Returns why the peer's certificate does not cover the host, as a phrase that follows "it".
+     * Returns empty if it does, or if there is no certificate.
      */
     public static Optional<String> objectionToHost(Channel channel, String host) {
-        return shown(channel)
+        return presented(channel)
                 .filter(certificate -> !isFor(certificate, host))
                 .map(
                         certificate ->
@@ -50,7 +50,10 @@ public final class PeerCertificate {
                                         .formatted(hosts(certificate), host));
     }
 
-    /** As in HTTPS, an IP address counts only as an alternative name of that type. */
+    /**
+     * Returns whether the certificate covers the host. As in HTTPS, an IP address matches only an
+     * alternative name of the IP type.
+     */
     static boolean isFor(X509Certificate certificate, String host) {
         List<String> names =
                 NetUtil.createByteArrayFromIpAddressString(host) == null
@@ -71,7 +74,7 @@ public final class PeerCertificate {
         return hosts.isEmpty() ? "no host" : String.join(", ", hosts);
     }
 
-    /** As for HTTPS in the JDK, the common name counts if there are no DNS names. */
+    /** Returns the DNS names, or the common name if there are none, as the JDK does for HTTPS. */
     private static List<String> dnsNames(X509Certificate certificate) {
         List<String> names = alternativeNames(certificate, DNS_NAME);
         return names.isEmpty() ? commonName(certificate).stream().toList() : names;
@@ -90,8 +93,8 @@ public final class PeerCertificate {
     }
 
     /**
-     * Whether a name in a certificate is for the host. A star stands for one label, or a part of
-     * it.
+     * Returns whether a name in a certificate matches the host. A wildcard matches one label or
+     * part of one.
      */
     static boolean covers(String name, String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
@@ -105,7 +108,7 @@ public final class PeerCertificate {
         return host.matches(pattern);
     }
 
-    private static Optional<X509Certificate> shown(Channel channel) {
+    private static Optional<X509Certificate> presented(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             return Optional.empty();
@@ -126,7 +129,8 @@ public final class PeerCertificate {
 
     /**
      * Returns the most specific common name: alice in {@code CN=alice,CN=Users,DC=example}. Empty
-     * if that is no text, or one of several in its RDN: a less specific one names somebody else.
+     * if that is not a string or is one of several in its RDN, because a less specific name would
+     * identify somebody else.
      */
     static Optional<String> commonName(X500Principal subject) {
         try {

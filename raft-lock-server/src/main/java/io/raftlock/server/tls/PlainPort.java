@@ -9,7 +9,7 @@ import io.netty.util.AttributeKey;
 
 import java.util.Objects;
 
-/** The first handler on a port without TLS: says so when a caller speaks it. */
+/** The first handler on a plaintext port. Logs and closes connections that attempt TLS. */
 public final class PlainPort extends ChannelInboundHandlerAdapter {
     /** Kept by the listening channel, so that nodes in one JVM do not silence each other. */
     private static final AttributeKey<HandshakeLog> CALLERS =
@@ -18,7 +18,9 @@ public final class PlainPort extends ChannelInboundHandlerAdapter {
     private final String name;
 
     /**
-     * @param name of the port, for log lines
+     * Creates the handler for one connection.
+     *
+     * @param name the port's name, for logs
      */
     public PlainPort(String name) {
         this.name = name;

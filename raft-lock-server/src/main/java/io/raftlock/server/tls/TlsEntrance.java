@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Begins a connection to a port with TLS. The handlers after it see nothing of the connection, and
- * so send nothing, before it is secured. Owned by the event loop.
+ * The first handler on a TLS port. Later handlers do not see the connection, and so send nothing,
+ * until it is secured. Owned by the event loop.
  */
 final class TlsEntrance extends ChannelInboundHandlerAdapter {
     /** The first byte of every TLS connection; frames and HTTP begin with others. */
@@ -36,7 +36,9 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         timer =
                 ctx.executor()
                         .schedule(
-                                () -> ctx.close(), port.limit().toMillis(), TimeUnit.MILLISECONDS);
+                                () -> ctx.close(),
+                                port.timeout().toMillis(),
+                                TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -51,7 +53,7 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
             stopTimer();
             ctx.pipeline().addFirst(port.handler(ctx.channel()));
             ctx.pipeline().fireChannelRead(bytes);
-        } else if (port.takesPlain()) {
+        } else if (port.allowsPlaintext()) {
             open(ctx);
             ctx.fireChannelRead(bytes);
         } else {
@@ -74,18 +76,19 @@ final class TlsEntrance extends ChannelInboundHandlerAdapter {
         } else if (handshake.isSuccess()) {
             open(ctx);
         } else if (!TlsFailure.isClosed(handshake.cause())) {
-            // Clients connect to several nodes at once, and close what they do not need.
+            // A mere close is not logged: clients connect to several nodes at once and drop the
+            // connections they do not need.
             port.refused(ctx.channel(), TlsFailure.sentence(handshake.cause()));
         }
     }
 
-    /** The handlers after this one have not seen the connection begin. */
+    /** Does not propagate the event, because later handlers never saw the channel become active. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         stopTimer();
     }
 
-    /** What fails a handshake is logged above. */
+    /** Closes the connection. Handshake failures are logged by {@link #userEventTriggered}. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         ctx.close();

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * TLS on connections to other nodes. While it is optional, a node that does not speak it is
- * connected to without. For use by any thread.
+ * TLS for outbound connections to other nodes. While TLS is optional, falls back to plaintext for a
+ * node that does not support it. For use by any thread.
  */
 public final class TlsLinks {
-    /** Makes the handler for a connection. */
+    /** Creates the TLS handler for a connection. */
     interface Handlers {
         SslHandler handler(ByteBufAllocator allocator, String host, int port);
     }
@@ -25,7 +25,7 @@ public final class TlsLinks {
     private final boolean isOptional;
     private final HandshakeLog log;
 
-    /** Addresses whose next connection is without TLS. */
+    /** The addresses whose next connection uses plaintext. */
     private final Set<String> plain = ConcurrentHashMap.newKeySet();
 
     TlsLinks(Handlers handlers, boolean isOptional, HandshakeLog log) {
@@ -46,7 +46,7 @@ public final class TlsLinks {
         pipeline.addLast(new SecuredLink(node));
     }
 
-    /** Says what is wrong with TLS on a connection, or gives it up for the next one. */
+    /** Logs a connection's TLS failure, or makes the next connection fall back to plaintext. */
     private final class SecuredLink extends ChannelInboundHandlerAdapter {
         private final String node;
 
@@ -87,7 +87,9 @@ public final class TlsLinks {
         }
     }
 
-    /** Has the next connection try TLS again: the node may have been restarted with it. */
+    /**
+     * Makes the next connection try TLS again, since the node may have restarted with TLS enabled.
+     */
     private final class PlainLink extends ChannelInboundHandlerAdapter {
         private final String node;
 

@@ -13,34 +13,36 @@ import java.util.function.Function;
 public final class TlsPort {
     private final String name;
     private final Function<Channel, SslHandler> handlers;
-    private final Duration limit;
-    private final boolean takesPlain;
+    private final Duration timeout;
+    private final boolean allowsPlaintext;
     private final HandshakeLog log;
 
     /**
-     * @param name for log lines
-     * @param limit for the first byte, and then for the handshake
-     * @param takesPlain whether callers without TLS are served too
+     * Creates the TLS configuration of a port.
+     *
+     * @param name the port's name, for logs
+     * @param timeout the timeout for the first byte, and again for the handshake
+     * @param allowsPlaintext whether callers without TLS are also served
      */
     TlsPort(
             String name,
             Function<Channel, SslHandler> handlers,
-            Duration limit,
-            boolean takesPlain,
+            Duration timeout,
+            boolean allowsPlaintext,
             HandshakeLog log) {
         this.name = name;
         this.handlers = handlers;
-        this.limit = limit;
-        this.takesPlain = takesPlain;
+        this.timeout = timeout;
+        this.allowsPlaintext = allowsPlaintext;
         this.log = log;
     }
 
     /**
-     * Returns the handler that begins a connection, which has to be the first one. The handlers
-     * after it see the connection become active when it is secured.
+     * Returns the handler that must come first in a new connection's pipeline. Later handlers see
+     * the channel become active once it is secured.
      *
-     * @param refusal replaces the handlers that serve callers by one that tells a caller without
-     *     TLS what is wrong, if the protocol can
+     * @param refusal replaces the serving handlers with one that explains the refusal to a
+     *     plaintext caller, if the protocol allows
      */
     public ChannelHandler entrance(Consumer<ChannelPipeline> refusal) {
         return new TlsEntrance(this, refusal);
@@ -48,16 +50,16 @@ public final class TlsPort {
 
     SslHandler handler(Channel caller) {
         SslHandler handler = handlers.apply(caller);
-        handler.setHandshakeTimeoutMillis(limit.toMillis());
+        handler.setHandshakeTimeoutMillis(timeout.toMillis());
         return handler;
     }
 
-    Duration limit() {
-        return limit;
+    Duration timeout() {
+        return timeout;
     }
 
-    boolean takesPlain() {
-        return takesPlain;
+    boolean allowsPlaintext() {
+        return allowsPlaintext;
     }
 
     void refused(Channel caller, String reason) {

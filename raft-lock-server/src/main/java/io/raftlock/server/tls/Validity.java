@@ -12,10 +12,10 @@ import java.util.Optional;
 
 /** The period in which a certificate is valid. */
 public record Validity(Instant from, Instant until) {
-    private static final Duration LONGEST_NOTICE = Duration.ofDays(30);
+    private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(30);
 
     /** Automatic renewal is usually due when a third of the lifetime is left: warn after that. */
-    private static final int NOTICES_PER_LIFETIME = 5;
+    private static final int WARNING_PERIOD_DIVISOR = 5;
 
     private static final Comparator<Validity> BY_EXPIRY = Comparator.comparing(Validity::until);
 
@@ -25,8 +25,9 @@ public record Validity(Instant from, Instant until) {
     }
 
     /**
-     * Returns that of the CA that expires first, from the issuer of the chain's first certificate
-     * up to a trusted one. Other trusted CAs, such as one that is being retired, do not count.
+     * Returns the validity of the CA that expires first, from the issuer of the chain's first
+     * certificate up to a trusted one. Other trusted CAs, such as one that is being retired, do not
+     * count.
      */
     static Validity ofIssuers(List<X509Certificate> chain, List<X509Certificate> trusted) {
         List<Validity> path = new ArrayList<>();
@@ -44,7 +45,10 @@ public record Validity(Instant from, Instant until) {
         return path.isEmpty() ? of(current) : Collections.min(path, BY_EXPIRY);
     }
 
-    /** A CA that was renewed with its key has several certificates: the last to expire counts. */
+    /**
+     * Finds the issuer. A CA renewed with the same key has several certificates; the last to expire
+     * is chosen.
+     */
     private static Optional<X509Certificate> issuer(
             X509Certificate certificate, List<X509Certificate> candidates) {
         return candidates.stream()
@@ -64,13 +68,16 @@ public record Validity(Instant from, Instant until) {
         }
     }
 
-    /** Whether less than a fifth of the lifetime and less than 30 days are left, or nothing. */
+    /**
+     * Returns whether the certificate has expired, or has both less than a fifth of its lifetime
+     * and less than 30 days left.
+     */
     public boolean isExpiring(Instant now) {
-        Duration share = Duration.between(from, until).dividedBy(NOTICES_PER_LIFETIME);
-        return now.isAfter(until.minus(Collections.min(List.of(share, LONGEST_NOTICE))));
+        Duration share = Duration.between(from, until).dividedBy(WARNING_PERIOD_DIVISOR);
+        return now.isAfter(until.minus(Collections.min(List.of(share, MAX_WARNING_PERIOD))));
     }
 
-    /** Returns a sentence about the named certificate if it is expiring. */
+    /** Returns a warning about the named certificate if it is expiring. */
     Optional<String> warning(String name, Instant now) {
         return isExpiring(now)
                 ? Optional.of(

@@ -1,4 +1,4 @@
-/** TLS on the ports of a node: keys and certificates, handshakes, and who is at the other end. */
+/** TLS on the ports of a node: keys and certificates, handshakes, and peer identity. */
 @NullMarked
 package io.raftlock.server.tls;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stops reading requests while the other end does not read its answers, and closes the connection
- * if that lasts. Owned by the event loop.
+ * Stops reading requests while the peer is not reading its responses, and closes the connection if
+ * the stall persists. Owned by the event loop.
  */
 public final class Backpressure extends ChannelInboundHandlerAdapter {
     static final long STALL_SECONDS = 30;

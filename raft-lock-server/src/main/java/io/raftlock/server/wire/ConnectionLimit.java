@@ -14,49 +14,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Bounds the connections of a port, so that strangers cannot lock others out. A caller is a
- * stranger until the port trusts it. When the port is full, a new connection evicts the oldest
- * stranger of the host that has the most. For use by any thread.
+ * Limits the connections of a port so that untrusted callers cannot lock others out. A connection
+ * is untrusted until {@link #trust} is called. When the port is full, a new connection evicts the
+ * oldest untrusted connection of the host that has the most of them. For use by any thread.
  */
 public final class ConnectionLimit {
-    /** Time for a handshake. Without it, callers of one host could evict each other for ever. */
+    /**
+     * The time allowed for a handshake. Without it, callers on one host could evict each other
+     * forever.
+     */
     static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Place(Channel channel, String host, long sinceNanos) {}
+    private record Slot(Channel channel, String host, long sinceNanos) {}
 
-    private final int most;
+    private final int maxConnections;
     private final ConnectionLog log;
     private final Predicate<Channel> hasDescriptor;
-    private final Map<Channel, Place> places = new HashMap<>();
+    private final Map<Channel, Slot> slots = new HashMap<>();
 
-    /** By host, the oldest first. No set is empty. */
-    private final Map<String, Set<Place>> strangers = new HashMap<>();
+    /** Untrusted connections by host, oldest first. No set is empty. */
+    private final Map<String, Set<Slot>> untrusted = new HashMap<>();
 
-    public ConnectionLimit(int most, ConnectionLog log) {
-        this(most, log, channel -> true);
+    public ConnectionLimit(int maxConnections, ConnectionLog log) {
+        this(maxConnections, log, channel -> true);
     }
 
     /** Creates a limit that is also reached when there is no file descriptor to spare. */
-    public ConnectionLimit(int most, ConnectionLog log, Predicate<Channel> hasDescriptor) {
+    public ConnectionLimit(
+            int maxConnections, ConnectionLog log, Predicate<Channel> hasDescriptor) {
         this.hasDescriptor = hasDescriptor;
-        this.most = most;
+        this.maxConnections = maxConnections;
         this.log = log;
     }
 
     /** Counts a new connection until it is closed, or returns false if there is no room for it. */
     public boolean admit(Channel channel, long nowNanos) {
-        Place place = new Place(channel, hostOf(channel), nowNanos);
-        Place evicted = null;
+        Slot slot = new Slot(channel, hostOf(channel), nowNanos);
+        Slot evicted = null;
         synchronized (this) {
-            if (places.size() == most || !hasDescriptor.test(channel)) {
-                evicted = victimOf(place);
+            if (slots.size() == maxConnections || !hasDescriptor.test(channel)) {
+                evicted = victimOf(slot);
                 if (evicted == null) {
                     return false;
                 }
                 forget(evicted.channel());
             }
-            places.put(channel, place);
-            strangers.computeIfAbsent(place.host(), host -> new LinkedHashSet<>()).add(place);
+            slots.put(channel, slot);
+            untrusted.computeIfAbsent(slot.host(), host -> new LinkedHashSet<>()).add(slot);
         }
         channel.closeFuture().addListener(closed -> forget(channel));
         if (evicted != null) {
@@ -68,51 +72,52 @@ public final class ConnectionLimit {
         return true;
     }
 
-    /** The caller has shown who it is: its connection is never evicted. */
+    /** Exempts the connection from eviction, once its caller has authenticated. */
     public synchronized void trust(Channel channel) {
-        removeStranger(places.get(channel));
+        removeUntrusted(slots.get(channel));
     }
 
     /** Returns how many connections are open. */
     public synchronized int count() {
-        return places.size();
+        return slots.size();
     }
 
     private synchronized void forget(Channel channel) {
-        removeStranger(places.remove(channel));
+        removeUntrusted(slots.remove(channel));
     }
 
-    private void removeStranger(@Nullable Place place) {
-        if (place != null) {
-            strangers.computeIfPresent(
-                    place.host(),
+    private void removeUntrusted(@Nullable Slot slot) {
+        if (slot != null) {
+            untrusted.computeIfPresent(
+                    slot.host(),
                     (host, all) -> {
-                        all.remove(place);
+                        all.remove(slot);
                         return all.isEmpty() ? null : all;
                     });
         }
     }
 
-    private @Nullable Place victimOf(Place newcomer) {
+    private @Nullable Slot victimOf(Slot newcomer) {
         long nowNanos = newcomer.sinceNanos();
-        Set<Place> crowd =
-                strangers.values().stream()
+        Set<Slot> largestGroup =
+                untrusted.values().stream()
                         .max(
-                                Comparator.<Set<Place>>comparingInt(Set::size)
+                                Comparator.<Set<Slot>>comparingInt(Set::size)
                                         .thenComparingLong(
                                                 all -> nowNanos - oldest(all).sinceNanos()))
                         .orElse(null);
-        if (crowd == null) {
+        if (largestGroup == null) {
             return null;
         }
-        int ofNewcomer = strangers.getOrDefault(newcomer.host(), Set.of()).size() + 1;
-        Place oldest = oldest(crowd);
-        return crowd.size() > ofNewcomer || nowNanos - oldest.sinceNanos() >= GRACE_NANOS
+        int newcomerGroupSize = untrusted.getOrDefault(newcomer.host(), Set.of()).size() + 1;
+        Slot oldest = oldest(largestGroup);
+        return largestGroup.size() > newcomerGroupSize
+                        || nowNanos - oldest.sinceNanos() >= GRACE_NANOS
                 ? oldest
                 : null;
     }
 
-    private static Place oldest(Set<Place> ofHost) {
+    private static Slot oldest(Set<Slot> ofHost) {
         return ofHost.iterator().next();
     }
 

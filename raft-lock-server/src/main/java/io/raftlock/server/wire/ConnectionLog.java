@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says why the connections of a port were closed. Callers decide how often that happens, so the
- * lines of a minute are limited. For use by any thread.
+ * Logs why a port's connections were closed. Remote callers control how often that happens, so the
+ * lines per minute are limited. For use by any thread.
  */
 public final class ConnectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);
@@ -25,15 +25,17 @@ public final class ConnectionLog {
     private int lines;
 
     /**
-     * @param port its name, which begins each line
+     * Creates the log for a port.
+     *
+     * @param port the port's name, which prefixes each line
      */
     public ConnectionLog(String port) {
         this.port = port;
     }
 
     /**
-     * Closes the connection, and logs why. TLS waits seconds for its last words to leave: meanwhile
-     * nothing more is read, and further calls do nothing.
+     * Closes the connection and logs the reason. A TLS close can take seconds to flush; during that
+     * time nothing more is read, and further calls have no effect.
      */
     public void close(Channel channel, String reason) {
         if (channel.isOpen() && channel.attr(CLOSING).setIfAbsent(true) == null) {
@@ -43,7 +45,9 @@ public final class ConnectionLog {
         }
     }
 
-    /** Logs why a connection ends that its port closes after a last answer. */
+    /**
+     * Logs the reason without closing the connection, for a port that sends a final response first.
+     */
     public void note(Channel channel, String reason) {
         log(channel, reason, System.nanoTime());
     }

@@ -24,7 +24,7 @@ public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
     private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d+)");
 
-    /** What a connection is for, which decides how much it must leave to others. */
+    /** The purpose of a connection, which determines how many descriptors it must leave free. */
     public enum Use {
         /** Health checks work while clients are turned away. */
         MONITORING,
@@ -43,7 +43,8 @@ public final class FileDescriptors {
         }
 
         /**
-         * Whether an accepted channel may stay open. One within this process needs no descriptor.
+         * Returns whether an accepted channel may stay open. An in-process channel needs no
+         * descriptor.
          */
         public boolean admit(Channel channel) {
             return !(channel instanceof SharedSocket) || tryTake();
@@ -103,13 +104,16 @@ public final class FileDescriptors {
         return false;
     }
 
-    /** Allows only half of what was spare at the last count, as others open files too. */
+    /**
+     * Returns whether the last count allows another socket. Only half of the spare descriptors may
+     * be used, because other code opens files too.
+     */
     private boolean hasCredit(Use use) {
         long spare = last.limit - last.open - use.reserve(last.limit);
         return takenSinceCount < MAX_CREDIT && 2 * takenSinceCount < spare;
     }
 
-    /** Without Linux's /proc, there is no known limit. */
+    /** Counts the open descriptors. Without Linux's /proc, no limit is assumed. */
     private static Count count() {
         Path limits = Path.of("/proc/self/limits");
         Path descriptors = Path.of("/proc/self/fd");

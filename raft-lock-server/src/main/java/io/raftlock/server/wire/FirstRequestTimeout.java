@@ -9,8 +9,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection on which no complete request arrives in time. Its place is after the decoder,
- * so that single bytes do not count. Owned by the event loop.
+ * Closes a connection on which no complete request arrives in time. Must follow the decoder in the
+ * pipeline, so that partial requests do not count. Owned by the event loop.
  */
 public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     static final long SECONDS = 10;
@@ -23,7 +23,9 @@ public final class FirstRequestTimeout extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param arrived run when the first request is there
+     * Creates a timeout with a callback.
+     *
+     * @param arrived called when the first request arrives
      */
     public FirstRequestTimeout(Runnable arrived) {
         this.arrived = arrived;

@@ -10,26 +10,28 @@ import java.util.HexFormat;
 /**
  * The request numbers of HTTP callers. All nodes and versions must derive the same ones.
  *
- * <p>A number consists of the caller's id, 30 bits of a hash of what is asked, and a spare bit.
- * Without the hash, a caller who used an id again for another lock would be answered with the grant
- * of the first. The hash also lets any leader recognize an HTTP acquire in the replicated state.
+ * <p>A number consists of the caller's id, 30 bits of a hash of the operation, and a spare bit.
+ * Without the hash, a caller who reused an id for another lock would receive the grant of the
+ * first. The hash also lets any leader recognize an HTTP acquire in the replicated state.
  */
 public final class HttpNumbers {
-    /** How many ids can be repeated. A session can keep four answers for each. */
+    /**
+     * The number of recent ids that can be retried. A session can store four responses for each.
+     */
     public static final int WINDOW = 2_000;
 
-    /** So many fit into the response to a keep-alive, each with a recall. */
+    /** The number of holds that fit in a keep-alive response if each has a recall. */
     public static final int MAX_HOLDS_PER_KEEP_ALIVE = 500;
 
     private static final int ID_SHIFT = 31;
     private static final long HASH_MASK = 0x7fff_fffeL;
 
-    /** No request of an HTTP caller has a lower number. */
+    /** The lower bound of HTTP request numbers. */
     public static final long LOWEST = 1L << ID_SHIFT;
 
     private HttpNumbers() {}
 
-    /** Derives the number from the caller's id and a text that says what is asked. */
+    /** Derives a request number from the caller's id and a description of the operation. */
     public static long of(long id, String subject) {
         long hash = HexFormat.fromHexDigitsToLong(Login.hash(subject), 0, 8);
         return (id << ID_SHIFT) | (hash & HASH_MASK);
@@ -56,17 +58,20 @@ public final class HttpNumbers {
         };
     }
 
-    /** Returns the caller's id in a number. */
+    /** Extracts the caller's id from a request number. */
     public static long id(long number) {
         return number >> ID_SHIFT;
     }
 
-    /** Returns the number of the one further command that belongs to a request. */
+    /** Returns the request's spare number, which is reserved for one follow-up command. */
     public static long spare(long number) {
         return number + 1;
     }
 
-    /** Returns the highest number whose answer the cluster may forget once it has this one. */
+    /**
+     * Returns the highest request number whose response the cluster may discard once it has seen
+     * the given number.
+     */
     public static long answeredUpTo(long number) {
         return Math.max(0, ((id(number) - WINDOW + 1) << ID_SHIFT) - 1);
     }

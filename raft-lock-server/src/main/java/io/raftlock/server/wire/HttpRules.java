@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 
 /**
  * Applies the rules of RFC 9110 and 9112 that Netty's codec leaves to the server. Owned by the
- * event loop; its place is right after the codec.
+ * event loop; must directly follow the codec in the pipeline.
  *
  * <p>A request that breaks a rule is passed on as failed. Nothing is passed on after the last
  * request of a connection.
@@ -36,7 +36,7 @@ public final class HttpRules extends ChannelDuplexHandler {
     private static final Pattern HOST = Pattern.compile("[\\w.~%!$&'()*+,;=:\\[\\]-]*");
     private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?is)https?://([^/?]+)/?(.*)");
 
-    /** Why a request is refused. */
+    /** The reason for refusing a request. */
     public static final class Violation extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -76,13 +76,17 @@ public final class HttpRules extends ChannelDuplexHandler {
     private boolean hasEnded;
 
     /**
-     * @param maxBodyBytes a client that announces more is not told to continue
+     * Creates the handler for one connection.
+     *
+     * @param maxBodyBytes the largest declared body for which a client gets 100 Continue
      */
     public HttpRules(int maxBodyBytes) {
         this.maxBodyBytes = maxBodyBytes;
     }
 
-    /** Whether the connection has to close after the answer to the request passed on last. */
+    /**
+     * Returns whether the connection must be closed after responding to the most recent request.
+     */
     public boolean isLastRequest() {
         return isLast;
     }
@@ -166,7 +170,10 @@ public final class HttpRules extends ChannelDuplexHandler {
         return null;
     }
 
-    /** The host in a target such as http://host/path overrides the Host header. */
+    /**
+     * Converts an absolute target such as http://host/path to origin form. Its host overrides the
+     * Host header.
+     */
     private static void toOriginForm(HttpRequest request) {
         Matcher target = ABSOLUTE_TARGET.matcher(request.uri());
         if (target.matches()) {

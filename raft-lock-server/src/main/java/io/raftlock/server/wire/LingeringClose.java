@@ -11,15 +11,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection in stages, as RFC 9112, 9.6 asks. Closing a socket with unread input resets
- * the connection, and the client can lose the last answer. Owned by the event loop.
+ * Closes a connection in stages, as RFC 9112, section 9.6 recommends. Closing a socket with unread
+ * input resets the connection, and the client can lose the last response. Owned by the event loop.
  */
 public final class LingeringClose extends ChannelInboundHandlerAdapter {
     private static final long MILLIS = 1_000;
 
     private LingeringClose() {}
 
-    /** Ends the output, and discards the input until the client closes or the time is over. */
+    /** Shuts down the output, and discards input until the client closes or the timeout elapses. */
     public static void begin(Channel channel) {
         if (!(channel instanceof DuplexChannel socket) || !channel.isActive()) {
             channel.close();

@@ -37,8 +37,8 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     private static final long SLOW_MILLIS = 200;
 
     /**
-     * A caller that asks again within this time could not use the address that it got, so it gets
-     * the next one.
+     * A second lookup within this time suggests that the address was unusable, so it returns the
+     * next address.
      */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -102,8 +102,8 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         private final String name;
         private @Nullable CompletableFuture<Void> lookup;
         private List<InetAddress> addresses = List.of();
-        private int turn;
-        private long turnNanos = nanoTime.getAsLong() - RETRY_NANOS;
+        private int addressIndex;
+        private long lastUsedNanos = nanoTime.getAsLong() - RETRY_NANOS;
 
         Name(String name) {
             this.name = name;
@@ -111,23 +111,24 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
         void find(EventExecutor loop, Promise<InetAddress> found) {
             CompletableFuture<Void> unused =
-                    ask().thenRun(
+                    startLookup()
+                            .thenRun(
                                     () -> {
                                         // Once the loop is stopping, the answer is not needed any
                                         // more.
                                         if (!loop.isShuttingDown()) {
-                                            give(found);
+                                            complete(found);
                                         }
                                     });
             if (hasAddresses() && !found.isDone()) {
                 Future<?> fallback =
-                        loop.schedule(() -> give(found), SLOW_MILLIS, TimeUnit.MILLISECONDS);
+                        loop.schedule(() -> complete(found), SLOW_MILLIS, TimeUnit.MILLISECONDS);
                 found.addListener(done -> fallback.cancel(false));
             }
         }
 
         /** Starts a lookup, or returns the one that is under way. */
-        private synchronized CompletableFuture<Void> ask() {
+        private synchronized CompletableFuture<Void> startLookup() {
             if (lookup == null || lookup.isDone()) {
                 lookup = CompletableFuture.runAsync(this::lookUp, threads);
             }
@@ -136,13 +137,13 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
         private void lookUp() {
             try {
-                keep(List.of(service.addressesOf(name)));
+                setAddresses(List.of(service.addressesOf(name)));
             } catch (UnknownHostException unknown) {
                 LOG.debug("{} cannot be resolved", name, unknown);
             }
         }
 
-        private synchronized void keep(List<InetAddress> addresses) {
+        private synchronized void setAddresses(List<InetAddress> addresses) {
             this.addresses = addresses;
         }
 
@@ -150,7 +151,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
             return !addresses.isEmpty();
         }
 
-        private void give(Promise<InetAddress> found) {
+        private void complete(Promise<InetAddress> found) {
             if (found.isDone()) {
                 return;
             }
@@ -167,9 +168,9 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
                 return null;
             }
             long now = nanoTime.getAsLong();
-            turn = now - turnNanos < RETRY_NANOS ? turn + 1 : 0;
-            turnNanos = now;
-            return addresses.get(turn % addresses.size());
+            addressIndex = now - lastUsedNanos < RETRY_NANOS ? addressIndex + 1 : 0;
+            lastUsedNanos = now;
+            return addresses.get(addressIndex % addresses.size());
         }
     }
 }

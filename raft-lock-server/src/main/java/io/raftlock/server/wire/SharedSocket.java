@@ -23,7 +23,7 @@ final class SharedSocket extends NioSocketChannel {
         return javaChannel();
     }
 
-    /** A server channel that accepts such channels. */
+    /** A server channel that accepts connections as {@link SharedSocket}s. */
     static final class Server extends NioServerSocketChannel {
         @Override
         protected int doReadMessages(List<Object> accepted) throws Exception {

@@ -14,8 +14,8 @@ import java.nio.channels.SocketChannel;
 
 /**
  * Writes to a connection from any thread. The calling thread writes to the socket itself, as waking
- * the event loop takes longer than writing. What the socket does not take at once is left to the
- * loop, and so is everything after it until the loop has written all.
+ * the event loop takes longer than writing. Bytes that the socket does not accept immediately are
+ * queued on the loop, as are all later writes until that queue has drained.
  *
  * <p>All writes to the connection must go through its one writer.
  */
@@ -25,8 +25,8 @@ public final class SocketWriter {
     /** The socket, or null if the channel's handlers must process what is sent. */
     private final @Nullable SocketChannel socket;
 
-    private int buffersAtLoop;
-    private long bytesAtLoop;
+    private int queuedBuffers;
+    private long queuedBytes;
 
     private SocketWriter(Channel channel, @Nullable SocketChannel socket) {
         this.channel = channel;
@@ -34,22 +34,25 @@ public final class SocketWriter {
     }
 
     /**
-     * Returns the writer for a channel whose handlers are complete. Nothing that it sends bypasses
-     * TLS.
+     * Returns a writer for a channel whose pipeline is fully set up. The writer never bypasses TLS.
      */
     public static SocketWriter of(Channel channel) {
         return channel.pipeline().get(SslHandler.class) == null ? past(channel) : through(channel);
     }
 
     /**
-     * Returns the writer for a channel whose handlers do not change what is sent: it bypasses them.
+     * Returns a writer that bypasses the pipeline, for a channel whose handlers do not transform
+     * outgoing bytes.
      */
     public static SocketWriter past(Channel channel) {
         return new SocketWriter(
                 channel, channel instanceof SharedSocket shared ? shared.socket() : null);
     }
 
-    /** Returns the writer for a channel whose handlers change what is sent, as encryption does. */
+    /**
+     * Returns a writer that uses the pipeline, for a channel whose handlers transform outgoing
+     * bytes, as TLS does.
+     */
     public static SocketWriter through(Channel channel) {
         return new SocketWriter(channel, null);
     }
@@ -75,17 +78,17 @@ public final class SocketWriter {
         }
     }
 
-    /** Returns the number of bytes that wait for the socket. */
+    /** Returns the number of bytes waiting to be written. */
     public synchronized long waitingBytes() {
-        return bytesAtLoop;
+        return queuedBytes;
     }
 
     private synchronized boolean sendNow(ByteBuf bytes, Runnable whenDone) throws IOException {
         if (socket == null && !channel.isOpen()) {
-            // Its loop may have stopped, and would log each write.
+            // The event loop may have stopped, in which case Netty would log every write.
             return true;
         }
-        if (socket != null && buffersAtLoop == 0) {
+        if (socket != null && queuedBuffers == 0) {
             bytes.skipBytes(socket.write(bytes.nioBuffer()));
             if (!bytes.isReadable()) {
                 return true;
@@ -97,13 +100,13 @@ public final class SocketWriter {
 
     private void sendOnLoop(ByteBuf bytes, Runnable whenDone) {
         int length = bytes.readableBytes();
-        buffersAtLoop++;
-        bytesAtLoop += length;
+        queuedBuffers++;
+        queuedBytes += length;
         ChannelFuture unused =
                 writeOnLoop(bytes)
                         .addListener(
                                 done -> {
-                                    leftLoop(length);
+                                    writeCompleted(length);
                                     whenDone.run();
                                     if (!done.isSuccess()) {
                                         Sockets.close(channel);
@@ -111,10 +114,13 @@ public final class SocketWriter {
                                 });
     }
 
-    /** Must be called in the order in which the buffers are to be sent. */
+    /**
+     * Writes through the event loop. Must be called in the order in which the buffers are to be
+     * sent.
+     */
     private ChannelFuture writeOnLoop(ByteBuf bytes) {
         EventLoop loop = channel.eventLoop();
-        if (buffersAtLoop == 1 || !loop.inEventLoop()) {
+        if (queuedBuffers == 1 || !loop.inEventLoop()) {
             return channel.writeAndFlush(bytes);
         }
         // On the loop, a direct write would overtake the buffers that other threads have queued
@@ -124,8 +130,8 @@ public final class SocketWriter {
         return written;
     }
 
-    private synchronized void leftLoop(int length) {
-        buffersAtLoop--;
-        bytesAtLoop -= length;
+    private synchronized void writeCompleted(int length) {
+        queuedBuffers--;
+        queuedBytes -= length;
     }
 }

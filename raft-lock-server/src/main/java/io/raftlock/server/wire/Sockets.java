@@ -62,7 +62,7 @@ public final class Sockets {
         ChannelFuture unused = channel.close();
     }
 
-    /** Starts to stop the loops, without waiting for the end. */
+    /** Initiates shutdown of the event loops, without waiting for it to complete. */
     public static Future<?> stop(EventLoopGroup loops) {
         return loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
