@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Changes the members and the leader, and makes backups, for operators. For use by any thread. */
+/** Handles membership changes, leadership transfers and backups. For use by any thread. */
 final class Administrator implements Administration {
     private final Optional<AdminSecret> secret;
     private final RaftGroup group;
@@ -48,9 +48,9 @@ final class Administrator implements Administration {
         } else if (request instanceof Request.ChangeMembership change) {
             change(change.change(), answer);
         } else if (request instanceof Request.ReadBackup read) {
-            backups.read(read, named(answer));
+            backups.read(read, withLeaderAddress(answer));
         } else if (request instanceof Request.TransferLeadership transfer) {
-            transfer(transfer.memberId(), named(answer));
+            transfer(transfer.memberId(), withLeaderAddress(answer));
         } else {
             answer.accept(
                     new Response.Refused(ErrorCode.MALFORMED, "not an administrative request"));
@@ -84,16 +84,16 @@ final class Administrator implements Administration {
 
     private void change(MembershipChange change, Consumer<Response> answer) {
         try {
-            group.changeMembership(checked(change), named(answer));
-        } catch (ConfigException | IllegalArgumentException wrong) {
+            group.changeMembership(checked(change), withLeaderAddress(answer));
+        } catch (ConfigException | IllegalArgumentException invalid) {
             answer.accept(
                     new Response.Refused(
-                            ErrorCode.CHANGE_REFUSED, String.valueOf(wrong.getMessage())));
+                            ErrorCode.CHANGE_REFUSED, String.valueOf(invalid.getMessage())));
         }
     }
 
-    /** Adds the address of the leader to an answer that lacks it. */
-    private Consumer<Response> named(Consumer<Response> answer) {
+    /** Wraps the callback so that a redirect includes the leader's address. */
+    private Consumer<Response> withLeaderAddress(Consumer<Response> answer) {
         return response ->
                 answer.accept(
                         response instanceof Response.NotLeader
@@ -102,7 +102,7 @@ final class Administrator implements Administration {
                                 : response);
     }
 
-    /** Returns the change with its addresses as the cluster writes them. */
+    /** Validates the change's addresses and returns it with them in canonical form. */
     private static MembershipChange checked(MembershipChange change) {
         if (change instanceof MembershipChange.Add add) {
             return new MembershipChange.Add(checked(add.member()));
@@ -121,14 +121,14 @@ final class Administrator implements Administration {
     }
 
     @Override
-    public Response.@Nullable Refused objectionTo(String shown) {
+    public Response.@Nullable Refused objectionTo(String adminSecret) {
         if (secret.isEmpty()) {
             return new Response.Refused(
                     ErrorCode.DENIED,
                     "the nodes have no \"admin-secret\": set the same secret in the configuration"
                             + " of each node, and restart them one at a time");
         }
-        return secret.get().matches(shown)
+        return secret.get().matches(adminSecret)
                 ? null
                 : new Response.Refused(
                         ErrorCode.DENIED,

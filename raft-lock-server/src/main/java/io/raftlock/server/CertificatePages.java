@@ -26,7 +26,10 @@ final class CertificatePages implements AdminPages, MeterBinder {
         return pages.metrics();
     }
 
-    /** Changes only the text: connections that are open work on with an expired certificate. */
+    /**
+     * Adds certificate warnings to the text. The status is unaffected, because open connections
+     * keep working with an expired certificate.
+     */
     @Override
     public Health health() {
         Health health = pages.health();

@@ -18,9 +18,9 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * Loads the classes of the node and its engine before they are needed. A new leader uses some two
- * hundred for the first time: loading them only then takes more than a third of the time in which
- * nobody leads.
+ * Preloads the classes of the node and the Raft engine. A new leader uses about 200 classes for the
+ * first time, and loading them on demand accounts for more than a third of the time without a
+ * leader.
  */
 final class ClassPreloader {
     private static final Logger LOG = LoggerFactory.getLogger(ClassPreloader.class);
@@ -44,32 +44,32 @@ final class ClassPreloader {
 
     /** Loads all classes from the jars that contain the given ones. Skips classes outside jars. */
     static void load(ClassLoader loader, List<String> oneOfEachJar) {
-        Set<String> places = new LinkedHashSet<>();
+        Set<String> locations = new LinkedHashSet<>();
         for (String one : oneOfEachJar) {
             try {
-                places.add(placeOf(loader.loadClass(one)));
+                locations.add(locationOf(loader.loadClass(one)));
             } catch (ClassNotFoundException missing) {
                 LOG.debug("{} is not preloaded", one, missing);
             }
         }
-        for (String place : places) {
+        for (String location : locations) {
             try {
-                classesIn(place).forEach(name -> load(loader, name));
+                classesIn(location).forEach(name -> load(loader, name));
             } catch (IOException noJar) {
-                LOG.debug("classes in {} are not preloaded", place, noJar);
+                LOG.debug("classes in {} are not preloaded", location, noJar);
             }
         }
     }
 
     /** Returns the URL of the jar, or of a directory in a jar, that the class is from. */
-    private static String placeOf(Class<?> one) {
+    private static String locationOf(Class<?> one) {
         CodeSource source = one.getProtectionDomain().getCodeSource();
-        String place = source == null ? "" : String.valueOf(source.getLocation());
-        return place.startsWith("jar:") ? place : "jar:" + place + "!/";
+        String location = source == null ? "" : String.valueOf(source.getLocation());
+        return location.startsWith("jar:") ? location : "jar:" + location + "!/";
     }
 
-    private static List<String> classesIn(String place) throws IOException {
-        JarURLConnection connection = (JarURLConnection) new URL(place).openConnection();
+    private static List<String> classesIn(String location) throws IOException {
+        JarURLConnection connection = (JarURLConnection) new URL(location).openConnection();
         connection.setUseCaches(false);
         String folder = connection.getEntryName() == null ? "" : connection.getEntryName();
         try (JarFile open = connection.getJarFile();

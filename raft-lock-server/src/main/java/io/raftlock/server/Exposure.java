@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What leaves a node open to strangers on other machines: no TLS, or no authentication. For use by
+ * Detects that other machines can reach the node without TLS or without authentication. For use by
  * any thread.
  */
 final class Exposure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /** In which a follower that has found its leader learns the users. */
+    /** The time allowed for a follower to replicate the users once it has found the leader. */
     private static final int CATCH_UP_SECONDS = 10;
 
     private final NodeConfig config;
@@ -31,7 +31,7 @@ final class Exposure implements AutoCloseable {
     private final ScheduledExecutorService checks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("exposure", true));
 
-    /** Owned by the thread that checks. */
+    /** Owned by the {@link #checks} thread. */
     private int secondsWithLeader;
 
     Exposure(NodeConfig config, ReplicatedLog log) {
@@ -40,15 +40,18 @@ final class Exposure implements AutoCloseable {
     }
 
     /**
-     * Returns it as a sentence without its subject, the node. Empty if there is none, or if it is
-     * meant.
+     * Describes the exposure as a phrase that follows "this node". Returns empty if there is none,
+     * or if it is intentional.
      */
     static Optional<String> of(NodeConfig config, ReplicatedLog log) {
         return Stream.concat(config.exposure().stream(), anonymous(config, log).stream())
                 .reduce((first, second) -> first + ", and " + second);
     }
 
-    /** A node without a leader may not have read the users from its log yet. */
+    /**
+     * Describes anonymous access. Returns empty while there is no leader, because the node may not
+     * have replayed the users yet.
+     */
     private static Optional<String> anonymous(NodeConfig config, ReplicatedLog log) {
         return config.needsProtection() && hasLeader(log)
                 ? log.read(state -> anonymous(state.access()))

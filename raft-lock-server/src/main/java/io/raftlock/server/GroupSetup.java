@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Turns a node's configuration into what it needs to talk to the other nodes. */
+/** Derives the settings of the Raft group from a node's configuration. */
 public final class GroupSetup {
     private GroupSetup() {}
 
     /**
-     * Asks the members whether they run, with the certificate of this node.
+     * Probes which members are running, using this node's certificate.
      *
      * @throws ConfigException if its TLS files cannot be used
      */
@@ -40,7 +40,7 @@ public final class GroupSetup {
         }
     }
 
-    /** Returns null for a node without TLS. */
+    /** Loads the node's TLS files, or returns null if TLS is not configured. */
     static @Nullable NodeTls tls(NodeConfig config) {
         List<String> hosts = ownHosts(config.server());
         return config.server()
@@ -54,8 +54,8 @@ public final class GroupSetup {
         return List.of(config.self().raft().host(), config.self().client().host());
     }
 
-    static GroupSettings settings(NodeConfig whole, @Nullable NodeTls tls) {
-        ServerConfig config = whole.server();
+    static GroupSettings settings(NodeConfig nodeConfig, @Nullable NodeTls tls) {
+        ServerConfig config = nodeConfig.server();
         TransportSecurity security =
                 tls == null
                         ? TransportSecurity.PLAIN
@@ -76,7 +76,7 @@ public final class GroupSetup {
                         config.snapshot().margin(),
                         Tuning.DEFAULT.entriesInFlight(),
                         config.limits().outstandingCommands()),
-                whole.mayBootstrap());
+                nodeConfig.mayBootstrap());
     }
 
     private static Member member(ServerConfig.Member member) {

@@ -29,32 +29,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What a node tells about itself. Slow answers are computed on threads of their own. */
+/** Describes this node to clients. Slow responses are computed on dedicated threads. */
 final class NodeDescription implements NodeFacts, AutoCloseable {
     private static final int MAX_WAITING = 64;
     private static final long IDLE_SECONDS = 10;
 
-    private final NodeConfig whole;
+    private final NodeConfig nodeConfig;
     private final ServerConfig config;
     private final ReplicatedLog log;
     private final long startedEpochMillis = System.currentTimeMillis();
 
     /** Owned by the thread that computes digests. */
-    private @Nullable StateSummary last;
+    private @Nullable StateSummary lastSummary;
 
     private final ThreadPoolExecutor digests = thread("status");
 
     /** A thread of its own, since the engine may block it for as long as a disk stalls. */
     private final ThreadPoolExecutor members = thread("members");
 
-    NodeDescription(NodeConfig whole, ReplicatedLog log) {
-        this.whole = whole;
-        this.config = whole.server();
+    NodeDescription(NodeConfig nodeConfig, ReplicatedLog log) {
+        this.nodeConfig = nodeConfig;
+        this.config = nodeConfig.server();
         this.log = log;
     }
 
     private static ThreadPoolExecutor thread(String name) {
-        ThreadPoolExecutor one =
+        ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(
                         1,
                         1,
@@ -66,8 +66,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                             thread.setDaemon(true);
                             return thread;
                         });
-        one.allowCoreThreadTimeOut(true);
-        return one;
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     @Override
@@ -79,7 +79,8 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     public Response info() {
         int format = log.read(LockStateMachine::format);
         boolean isHeld =
-                whole.formatLimit() < Formats.NEWEST || log.unheldFormatOfAll() < log.formatOfAll();
+                nodeConfig.formatLimit() < Formats.NEWEST
+                        || log.unheldFormatOfAll() < log.formatOfAll();
         return new Response.NodeInfo(
                 ServerMetrics.VERSION,
                 startedEpochMillis,
@@ -90,21 +91,21 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public String exposure() {
-        return Exposure.of(whole, log).orElse("");
+        return Exposure.of(nodeConfig, log).orElse("");
     }
 
     @Override
     public KeyLimits keyLimits() {
         return new KeyLimits(
-                whole.redis().maxTtl().toMillis(),
-                whole.redis().allowsNoExpiry(),
-                whole.redisOptions().grace().toMillis(),
+                nodeConfig.redis().maxTtl().toMillis(),
+                nodeConfig.redis().allowsNoExpiry(),
+                nodeConfig.redisOptions().grace().toMillis(),
                 0);
     }
 
     @Override
     public String redisAddress() {
-        return whole.advertisedRedisAddress().map(HostPort::toString).orElse("");
+        return nodeConfig.advertisedRedisAddress().map(HostPort::toString).orElse("");
     }
 
     @Override
@@ -114,7 +115,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public String addressOfOther(String memberId) {
-        // A node that cannot confirm that it leads must not send its clients to itself.
+        // A node that cannot confirm its leadership must not redirect clients to itself.
         if (memberId.isEmpty() || memberId.equals(config.nodeId())) {
             return "";
         }
@@ -124,7 +125,10 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
                 .orElseGet(() -> configuredAddress(memberId));
     }
 
-    /** The replicated state has no members while a node of an older version is among them. */
+    /**
+     * Returns a member's address from the configuration. The replicated state has no member list
+     * while any member runs an older version.
+     */
     private String configuredAddress(String memberId) {
         return config.members().stream()
                 .filter(member -> member.id().equals(memberId))
@@ -135,17 +139,17 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
 
     @Override
     public Optional<String> objectionToTtl(long ttlMillis) {
-        Duration asked = Duration.ofMillis(ttlMillis);
+        Duration requested = Duration.ofMillis(ttlMillis);
         Duration min = config.session().min();
         Duration max = config.session().max();
-        if (min.compareTo(asked) <= 0 && asked.compareTo(max) <= 0) {
+        if (min.compareTo(requested) <= 0 && requested.compareTo(max) <= 0) {
             return Optional.empty();
         }
         return Optional.of(
                 ("found a session TTL of %s, expected %s to %s: change the client's sessionTtl, or"
                                 + " session.min-ttl and session.max-ttl of all nodes")
                         .formatted(
-                                DurationText.format(asked),
+                                DurationText.format(requested),
                                 DurationText.format(min),
                                 DurationText.format(max)));
     }
@@ -164,9 +168,9 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     private static void answer(
-            Executor thread, Supplier<Response> question, Consumer<Response> answer) {
+            Executor thread, Supplier<Response> query, Consumer<Response> answer) {
         try {
-            thread.execute(() -> answer.accept(question.get()));
+            thread.execute(() -> answer.accept(query.get()));
         } catch (RejectedExecutionException tooMany) {
             answer.accept(new Response.Refused(ErrorCode.BUSY, "too many status requests at once"));
         }
@@ -188,10 +192,11 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     /**
-     * Summing up a large state is slow, so a summary is reused for ten times as long as it took.
+     * Returns a summary of the state. This is slow for a large state, so the result is cached for
+     * ten times as long as it took to compute.
      */
     private StateSummary summary() {
-        StateSummary known = last;
+        StateSummary known = lastSummary;
         if (known != null && known.isFresh(System.nanoTime())) {
             return known;
         }
@@ -201,7 +206,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
             // The state is empty while a snapshot from the leader is loaded.
             return known;
         }
-        last = fresh;
+        lastSummary = fresh;
         return fresh;
     }
 

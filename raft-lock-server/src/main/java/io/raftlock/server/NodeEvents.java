@@ -12,7 +12,7 @@ import io.raftlock.server.metrics.ServerMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the events of the log on, and logs and counts them. Runs on the apply thread. */
+/** Forwards, logs and counts the events of the Raft log. Runs on the apply thread. */
 final class NodeEvents implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 

@@ -26,11 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Connects the history to the node. Lost holds are logged and counted even if it is switched off.
- * The apply thread calls it as observer and listener.
+ * Connects the history to the node. Lost holds are logged and counted even if the history is
+ * disabled. The apply thread calls it as observer and listener.
  */
 final class NodeHistory implements HoldObserver, LogListener, HistorySource, AutoCloseable {
-    /** More than the store can grow between two checks of the disk. */
+    /** An upper bound on the store's growth between two checks of disk space. */
     private static final long DISK_MARGIN_BYTES = 64 << 20;
 
     private final ServerMetrics metrics;

@@ -22,7 +22,9 @@ final class NodePages implements AdminPages {
     private final Supplier<Optional<String>> exposure;
 
     /**
-     * @param exposure as of {@link Exposure#of}
+     * Creates the pages.
+     *
+     * @param exposure see {@link Exposure#of}
      */
     NodePages(
             String nodeId,

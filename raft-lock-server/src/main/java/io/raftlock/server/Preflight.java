@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Checks whether a node can start with its configuration, before anything is written. This is for
- * clear messages: the start itself checks again what may have changed since.
+ * Checks whether a node can start with its configuration, before anything is written. The purpose
+ * is clear error messages; startup rechecks anything that may have changed since.
  */
 public final class Preflight {
     private Preflight() {}
@@ -36,18 +36,18 @@ public final class Preflight {
      *
      * @throws ConfigException naming the first key whose value cannot be used
      */
-    public static void check(NodeConfig whole) {
-        checkResources(whole, true);
+    public static void check(NodeConfig nodeConfig) {
+        checkResources(nodeConfig, true);
     }
 
     /**
      * Like {@link #check(NodeConfig)}, for a node that may be running, so its ports may be in use.
-     * Also checks what the start would find out next: that the certificate names this node, whose
-     * data the directory holds, and that RocksDB loads.
+     * Also checks what startup would verify next: that the certificate names this node, that the
+     * data directory belongs to it, and that RocksDB loads.
      */
-    public static void checkForRestart(NodeConfig whole) throws NodeStartException {
-        checkResources(whole, false);
-        ServerConfig config = whole.server();
+    public static void checkForRestart(NodeConfig nodeConfig) throws NodeStartException {
+        checkResources(nodeConfig, false);
+        ServerConfig config = nodeConfig.server();
         for (String host : GroupSetup.ownHosts(config)) {
             config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));
         }
@@ -57,17 +57,20 @@ public final class Preflight {
         Engine.prepareStorage(config.dataDir());
     }
 
-    private static void checkResources(NodeConfig whole, boolean needsPorts) {
-        ServerConfig config = whole.server();
+    private static void checkResources(NodeConfig nodeConfig, boolean needsPorts) {
+        ServerConfig config = nodeConfig.server();
         Map<String, HostPort> addresses = new LinkedHashMap<>();
         addresses.put("raft-address", config.raftAddress());
         addresses.put("client-address", config.clientAddress());
         config.adminAddress().ifPresent(address -> addresses.put("admin-address", address));
         config.apiAddress().ifPresent(address -> addresses.put("api-address", address));
-        whole.redis().address().ifPresent(address -> addresses.put(RedisConfig.ADDRESS, address));
+        nodeConfig
+                .redis()
+                .address()
+                .ifPresent(address -> addresses.put(RedisConfig.ADDRESS, address));
         addresses.forEach((key, address) -> tryListening(key, address, needsPorts));
         requireUsable(config.dataDir());
-        config.tls().ifPresent(tls -> NodeTls.check(tls, whole.requiresExtendedKeyUsage()));
+        config.tls().ifPresent(tls -> NodeTls.check(tls, nodeConfig.requiresExtendedKeyUsage()));
     }
 
     private static void tryListening(String key, HostPort address, boolean needsPort) {
@@ -113,12 +116,15 @@ public final class Preflight {
         }
         try {
             Disks.tryWriting(existing);
-            Optional<Path> closed = DataFiles.findInaccessible(dataDir);
-            if (closed.isPresent()) {
+            Optional<Path> inaccessible = DataFiles.findInaccessible(dataDir);
+            if (inaccessible.isPresent()) {
                 throw new ConfigException(
                         "data-dir",
                         "user %2$s has no access to %1$s: correct its owner with \"chown -R %2$s: %3$s\", or its permissions"
-                                .formatted(closed.get(), System.getProperty("user.name"), dataDir));
+                                .formatted(
+                                        inaccessible.get(),
+                                        System.getProperty("user.name"),
+                                        dataDir));
             }
         } catch (IOException failure) {
             throw new ConfigException("data-dir", explain(existing, failure));

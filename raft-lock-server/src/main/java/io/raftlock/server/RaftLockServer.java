@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * A node. Creates its parts and connects them; no other class sees them all.
+ * A raft-lock node. Creates its parts and connects them; no other class sees them all.
  *
  * <p>The Raft engine installs a handler for SIGUSR2, the signal with which the JVM samples threads.
  * To use Flight Recorder in a process that starts a node through this class, set the environment
@@ -49,11 +49,11 @@ import java.util.stream.Stream;
 public final class RaftLockServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockServer.class);
 
-    /** How much of the ten seconds for a stop the log may take. */
+    /** The Raft log's share of the ten-second shutdown budget. */
     private static final Duration LOG_STOP_LIMIT = Duration.ofSeconds(4);
 
     private final ServerConfig config;
-    private final NodeConfig whole;
+    private final NodeConfig nodeConfig;
     private final long stateLimitBytes;
     private final @Nullable NodeTls tls;
     private final ClientListener listener;
@@ -73,22 +73,22 @@ public final class RaftLockServer implements AutoCloseable {
     private volatile @Nullable ApiListener api;
     private volatile @Nullable RedisListener redis;
 
-    private RaftLockServer(NodeConfig whole, long stateLimitBytes, FatalHandler fatal) {
-        config = whole.server();
-        this.whole = whole;
+    private RaftLockServer(NodeConfig nodeConfig, long stateLimitBytes, FatalHandler fatal) {
+        config = nodeConfig.server();
+        this.nodeConfig = nodeConfig;
         this.stateLimitBytes = stateLimitBytes;
-        tls = GroupSetup.tls(whole);
+        tls = GroupSetup.tls(nodeConfig);
         listener =
                 new ClientListener(
                         config.limits().connections(), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatal.fatal("the tick thread failed", failure));
-        group = new RaftGroup(GroupSetup.settings(whole, tls), fatal);
-        group.holdFormat(whole.formatLimit());
+        group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatal);
+        group.holdFormat(nodeConfig.formatLimit());
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
         backups =
                 new Backups(
                         config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
-        description = new NodeDescription(whole, group);
+        description = new NodeDescription(nodeConfig, group);
         metrics =
                 new ServerMetrics(
                         group,
@@ -102,9 +102,9 @@ public final class RaftLockServer implements AutoCloseable {
         if (tls != null) {
             metrics.countHandshakes(tls::failedHandshakes);
         }
-        history = new NodeHistory(whole, group, clock, metrics);
+        history = new NodeHistory(nodeConfig, group, clock, metrics);
         group.observeHolds(history);
-        exposure = new Exposure(whole, group);
+        exposure = new Exposure(nodeConfig, group);
         NodePages nodePages =
                 new NodePages(
                         config.nodeId(),
@@ -112,7 +112,7 @@ public final class RaftLockServer implements AutoCloseable {
                         group::diskSpace,
                         this::clusterHealth,
                         metrics,
-                        () -> Exposure.of(whole, group));
+                        () -> Exposure.of(nodeConfig, group));
         pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);
     }
 
@@ -170,8 +170,8 @@ public final class RaftLockServer implements AutoCloseable {
             NodeConfig config, long stateLimitBytes, FatalHandler fatal) throws NodeStartException {
         try {
             return new RaftLockServer(config, stateLimitBytes, fatal);
-        } catch (ConfigException wrong) {
-            throw new NodeStartException(String.valueOf(wrong.getMessage()), wrong);
+        } catch (ConfigException invalid) {
+            throw new NodeStartException(String.valueOf(invalid.getMessage()), invalid);
         }
     }
 
@@ -184,8 +184,8 @@ public final class RaftLockServer implements AutoCloseable {
         if (config.apiAddress().isPresent()) {
             openApi(config.apiAddress().get());
         }
-        if (whole.redis().address().isPresent()) {
-            openRedis(whole.redis().address().get());
+        if (nodeConfig.redis().address().isPresent()) {
+            openRedis(nodeConfig.redis().address().get());
         }
         LockService service =
                 new LockService(
@@ -195,8 +195,8 @@ public final class RaftLockServer implements AutoCloseable {
         frontEnd.measureLists(metrics::listRead);
         frontEnd.serveHistory(history);
         tickLoop.start(service::turn);
-        // Before the log, so that a node that waits for the others to bootstrap can answer for its
-        // status.
+        // Open before starting the log, so that the node can report its status while it waits for
+        // the others to bootstrap.
         listener.open(frontEnd);
         exposure.warn();
         group.watchService(
@@ -224,7 +224,8 @@ public final class RaftLockServer implements AutoCloseable {
                                         "the HTTP API and the console are at {}://{}/",
                                         tls == null ? "http" : "https",
                                         address));
-        whole.redis()
+        nodeConfig
+                .redis()
                 .address()
                 .ifPresent(address -> LOG.info("Redis clients are served at {}", address));
     }
@@ -260,7 +261,7 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     private void openRedis(HostPort address) throws NodeStartException {
-        redis = new RedisListener(whole, gatewayNode(), tls);
+        redis = new RedisListener(nodeConfig, gatewayNode(), tls);
         metrics.register(redis.metrics());
         try {
             redis.open(resolved(RedisConfig.ADDRESS, address));
@@ -364,7 +365,7 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    /** Returns when the node has stopped, or this thread is interrupted. */
+    /** Blocks until the node has stopped or the calling thread is interrupted. */
     public void awaitStop() {
         try {
             stopped.await();

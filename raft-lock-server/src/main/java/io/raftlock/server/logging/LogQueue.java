@@ -77,7 +77,7 @@ public final class LogQueue {
         }
     }
 
-    /** Returns how many lines have been dropped since the start. */
+    /** Returns how many lines have been dropped since startup. */
     public long dropped() {
         return dropped.get();
     }

@@ -1,4 +1,4 @@
-/** Log output that never makes a thread of the node wait. */
+/** Asynchronous log output that never blocks the node's threads. */
 @NullMarked
 package io.raftlock.server.logging;
 

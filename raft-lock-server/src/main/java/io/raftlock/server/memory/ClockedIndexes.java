@@ -9,12 +9,13 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Numbers the entries of a log in memory so that its tokens are above those of earlier clusters and
- * below those of later ones. Indexes start at the clock, as the tokens of a restored cluster do,
- * and never overtake it: without a disk to slow it down, a log could. Owned by the log's thread.
+ * Assigns the indexes of an in-memory log so that its tokens are above those of earlier clusters
+ * and below those of later ones. Indexes start from the wall clock, like the tokens of a restored
+ * cluster, and are throttled so that they never overtake it, as a log without a disk could. Owned
+ * by the log's thread.
  */
 final class ClockedIndexes implements LongUnaryOperator {
-    /** Rounded up. */
+    /** The clock time that one index represents, rounded up. */
     private static final long NANOS_PER_ENTRY =
             TimeUnit.SECONDS.toNanos(1) / FirstState.MAX_ENTRIES_PER_SECOND + 1;
 
@@ -39,7 +40,7 @@ final class ClockedIndexes implements LongUnaryOperator {
     @Override
     public long applyAsLong(long lastIndex) {
         while (nanoClock.getAsLong() - nextDueNanos < 0) {
-            // For some microseconds, which is too short to sleep.
+            // The wait lasts microseconds, which is too short to sleep.
             Thread.onSpinWait();
         }
         nextDueNanos += NANOS_PER_ENTRY;

@@ -14,7 +14,7 @@ import io.raftlock.server.net.NodeFacts;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a node in memory tells about itself. Operators can change nothing. */
+/** Describes an in-memory node, and refuses the requests of {@link Administration}. */
 final class MemoryFacts implements NodeFacts, Administration {
     private final String address;
     private final ReplicatedLog log;
@@ -39,7 +39,7 @@ final class MemoryFacts implements NodeFacts, Administration {
         return "";
     }
 
-    /** Operators can allow each TTL that the protocol has. */
+    /** Accepts any TTL that the protocol allows, as a real node can be configured to do. */
     @Override
     public Optional<String> objectionToTtl(long ttlMillis) {
         return Optional.empty();

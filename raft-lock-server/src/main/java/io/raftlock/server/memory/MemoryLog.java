@@ -25,8 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The log of a cluster with one member, which keeps the state and no entries. One thread changes
- * it; what other threads propose is posted to that thread. Only the state is read by all.
+ * The log of a single-member cluster, which keeps the state but no entries. Owned by one thread, to
+ * which other threads post their proposals. Any thread may read the state.
  */
 public final class MemoryLog implements ReplicatedLog {
     static final String MEMBER = "memory";
@@ -39,7 +39,7 @@ public final class MemoryLog implements ReplicatedLog {
     private final LongUnaryOperator nextIndex;
     private final Queue<Proposal> waiting = new ArrayDeque<>();
 
-    /** Changed and read with its own monitor held. */
+    /** Guarded by its own monitor. */
     private final LockStateMachine state =
             new LockStateMachine(new Snapshot(0, 0, 0, Formats.NEWEST, List.of(), List.of()));
 
@@ -50,15 +50,19 @@ public final class MemoryLog implements ReplicatedLog {
     private boolean losesNextAnswer;
 
     /**
+     * Creates a log with consecutive indexes.
+     *
      * @param thread runs tasks in order, on the thread that owns this log
-     * @param address of the only member
+     * @param address the address of the only member
      */
     public MemoryLog(Executor thread, LongSupplier nanoClock, String address) {
         this(thread, nanoClock, address, last -> last + 1);
     }
 
     /**
-     * @param nextIndex returns the index of the next entry, given that of the last
+     * Creates a log with custom indexes.
+     *
+     * @param nextIndex maps the index of the last entry to that of the next
      */
     MemoryLog(
             Executor thread, LongSupplier nanoClock, String address, LongUnaryOperator nextIndex) {
@@ -69,7 +73,7 @@ public final class MemoryLog implements ReplicatedLog {
     }
 
     /**
-     * To be called before anything else.
+     * Sets the listener and the clock. Must be called before any other method.
      *
      * @param stamps the cluster clock in milliseconds
      */
@@ -80,7 +84,7 @@ public final class MemoryLog implements ReplicatedLog {
 
     // -- the log's thread
 
-    /** Begins the next term, which has this member as its leader and none of the faults. */
+    /** Starts a new term with this member as the leader, and clears all injected faults. */
     public void lead() {
         follow();
         delay = Duration.ZERO;
@@ -90,7 +94,7 @@ public final class MemoryLog implements ReplicatedLog {
         listener.leaderReady();
     }
 
-    /** Nobody leads until {@link #lead}. */
+    /** Steps down, leaving the cluster without a leader until {@link #lead} is called. */
     public void follow() {
         leadership = new Leadership("FOLLOWER", leadership.term(), false, "");
         listener.leaderStopped();
@@ -105,17 +109,19 @@ public final class MemoryLog implements ReplicatedLog {
         return last.isPresent();
     }
 
-    /** Changes that clients ask for take effect that much later from now on. */
+    /** Delays each subsequent client command by the given duration. */
     void delay(Duration by) {
         delay = by;
     }
 
-    /** The next change that a client asks for takes effect, but the client is not told. */
+    /** Makes the next client command take effect without the client learning its outcome. */
     void loseNextAnswer() {
         losesNextAnswer = true;
     }
 
-    /** Applies what is due. Returns after how many nanoseconds to call it again. */
+    /**
+     * Applies the proposals that are due. Returns the delay until the next call, in nanoseconds.
+     */
     long turn(long nowNanos) {
         Proposal next = waiting.peek();
         while (next != null && next.dueNanos - nowNanos <= 0) {
@@ -138,14 +144,14 @@ public final class MemoryLog implements ReplicatedLog {
             follow();
         } else {
             proposal.verdict.accept(new Verdict.Done(applied.outcomes().get(0)));
-            tell(applied);
+            notifyListener(applied);
         }
     }
 
     /** Applies a command at once. */
     public Outcome apply(Command command) {
         Applied applied = applyToState(command);
-        tell(applied);
+        notifyListener(applied);
         return applied.outcomes().get(0);
     }
 
@@ -156,7 +162,7 @@ public final class MemoryLog implements ReplicatedLog {
         }
     }
 
-    private void tell(Applied applied) {
+    private void notifyListener(Applied applied) {
         listener.applied(read(LockStateMachine::appliedIndex), applied);
         listener.batchEnded();
     }

@@ -22,14 +22,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cluster of one node that keeps everything in memory, for tests of programs that use locks.
- * Clients connect to it as to any other, and its locks and sessions behave alike. It fails when a
- * test says so.
+ * A single-node, in-memory cluster for testing programs that use locks. Clients connect to it as to
+ * a real cluster, and locks and sessions behave the same. Tests can inject failures.
  *
- * <p>One thread, that of the {@link TickLoop}, owns all its parts but the connections. Each method
- * returns when the change has been made.
+ * <p>The {@link TickLoop} thread owns everything except the connections. Each method blocks until
+ * its change has taken effect.
  *
- * <p>It needs no library that the client does not need, so that it can run beside any program.
+ * <p>It has no dependencies beyond the client's, so that it can run inside any program.
  */
 public final class MemoryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryNode.class);
@@ -86,38 +85,36 @@ public final class MemoryNode implements AutoCloseable {
         return address;
     }
 
-    /** Serves nobody until {@link #restart}, like a cluster without a majority. */
+    /** Stops serving until {@link #restart}, like a cluster without a majority. */
     public void stop() {
         run(log::follow);
     }
 
-    /** Serves clients again. Sessions and locks are still there, and a delay ends. */
+    /** Resumes serving. Sessions and locks are preserved, and any delay is cleared. */
     public void restart() {
         run(log::lead);
     }
 
     /**
-     * Makes the next tokens higher than all that any cluster has issued until now, as they are
-     * after the start.
+     * Makes the next tokens higher than all that any cluster has issued until now, as they are at
+     * startup.
      */
     public void raiseTokens() {
         run(indexes::skipToClock);
     }
 
-    /** Each change that a client asks for takes effect that much later, until a restart. */
+    /** Delays each client command by the given duration, until the next restart. */
     public void delay(Duration by) {
         run(() -> log.delay(by));
     }
 
-    /**
-     * The next change that a client asks for takes effect, but the node stops before it answers.
-     */
+    /** Makes the node stop after applying the next client command, but before responding. */
     public void stopBeforeNextAnswer() {
         run(log::loseNextAnswer);
     }
 
     /**
-     * Ends a session as if its client had not been heard for too long.
+     * Ends a session as if its client had been silent for too long.
      *
      * @return whether it was open
      */
@@ -125,7 +122,10 @@ public final class MemoryNode implements AutoCloseable {
         return await(CompletableFuture.supplyAsync(() -> log.expire(session), loop));
     }
 
-    /** Moves the cluster clock on, which ends holds whose time is over then, but no sessions. */
+    /**
+     * Advances the cluster clock, and expires the holds whose time limit has passed. Sessions are
+     * unaffected.
+     */
     public void advance(Duration time) {
         run(
                 () -> {
@@ -147,7 +147,7 @@ public final class MemoryNode implements AutoCloseable {
         return log.read(state -> state.overdueHolds(clockMillis, MAX_EXPIRING));
     }
 
-    /** Ends the node and frees its port. */
+    /** Stops the node and frees its port. */
     @Override
     public void close() {
         listener.close();

@@ -1,4 +1,4 @@
-/** A node for tests: the real front end and state machine on a log that is in memory alone. */
+/** A node for tests: the real front end and state machine on an in-memory log. */
 @NullMarked
 package io.raftlock.server.memory;
 

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What a node has measured lately, for the console.
+ * A node's recent measurements, for the console.
  *
- * @param nowMillis the node's time of day, since 1970
- * @param peers whether each other voter answers, by id; empty unless this node leads
- * @param samples the oldest first
+ * @param nowMillis the node's wall-clock time, in milliseconds since the epoch
+ * @param peers the reachability of each other voter, by id; empty unless this node is the leader
+ * @param samples the samples, oldest first
  */
 public record Activity(
         String version, long nowMillis, SortedMap<String, Boolean> peers, List<Sample> samples) {
 
     /**
-     * The state at one time, and what happened since the sample before. A latency is null if
-     * nothing of its kind happened.
+     * The state at one instant, and the activity since the previous sample. A latency is null if no
+     * such event occurred.
      */
     public record Sample(
             long timeMillis,
@@ -31,7 +31,7 @@ public record Activity(
     /** The size of the replicated state. */
     public record Counts(int sessions, int holds, int waiters) {}
 
-    /** Acquires that were granted, at once or later; those that had to wait; refused commands. */
+    /** The rates of grants (immediate or after waiting), queued acquires and refused commands. */
     public record Rates(double granted, double queued, double refused) {}
 
     /** The median and the 99th percentile, in seconds. */

@@ -46,7 +46,7 @@ public final class ActivityRecorder implements AutoCloseable {
         sampling = thread.scheduleWithFixedDelay(sample, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the activity with the samples after that time of day; with all of them for 0. */
+    /** Returns the activity sampled after the given wall-clock time. Pass 0 for all samples. */
     public Activity after(long timeMillis) {
         return new Activity(version, System.currentTimeMillis(), peers, history.after(timeMillis));
     }

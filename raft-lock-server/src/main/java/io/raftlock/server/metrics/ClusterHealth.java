@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Whether a cluster can grant locks, how many more nodes may fail, and what is wrong with them. */
+/**
+ * The health of a cluster: whether it can grant locks, its failure tolerance, and any problems with
+ * its members.
+ */
 public record ClusterHealth(List<MemberView> members, Response.Progress progress) {
     public ClusterHealth {
         members = List.copyOf(members);
@@ -25,7 +28,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return new ClusterHealth(List.of(), progress).unavailability().isEmpty();
     }
 
-    /** Returns why the cluster cannot grant a lock now, if that is so. */
+    /** Returns why the cluster cannot grant a lock now, or empty if it can. */
     public Optional<String> unavailability() {
         if (!progress.obstacle().isEmpty()) {
             return Optional.of(progress.obstacle());
@@ -42,7 +45,10 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return (int) voting().count();
     }
 
-    /** Returns how many members have no vote yet: those that are awaited or catch up. */
+    /**
+     * Returns the number of members that cannot vote yet, because they have not joined or are
+     * catching up.
+     */
     public int awaited() {
         return members.size() - voters();
     }
@@ -54,7 +60,10 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return Math.max(0, working - (voters() / 2 + 1));
     }
 
-    /** Returns the failure tolerance when all members run and the current change is complete. */
+    /**
+     * Returns the failure tolerance when all members are running and the current change is
+     * complete.
+     */
     public int configuredFailureTolerance() {
         int size =
                 (int)
@@ -65,8 +74,8 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
     }
 
     /**
-     * Returns a sentence for a cluster that cannot grant locks, one for a reduced failure
-     * tolerance, and one for each disputed client address.
+     * Returns warnings about unavailability, reduced failure tolerance and mismatched client
+     * addresses.
      */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
@@ -85,7 +94,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return warnings;
     }
 
-    /** Returns a sentence for each disputed client address. */
+    /** Returns a warning for each mismatched client address. */
     public List<String> addressMismatches() {
         return members.stream()
                 .filter(ClusterHealth::hasAddressMismatch)
@@ -93,7 +102,10 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
                 .toList();
     }
 
-    /** Whether the member's own configuration has another client address than the cluster. */
+    /**
+     * Returns whether the member's configured client address differs from the one recorded by the
+     * cluster.
+     */
     public static boolean hasAddressMismatch(MemberView member) {
         String recorded = member.member().addresses().client();
         return !member.configuredClient().isEmpty()
@@ -101,7 +113,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
                 && !member.configuredClient().equalsIgnoreCase(recorded);
     }
 
-    /** Describes such a mismatch, and what to do about it. */
+    /** Describes a client address mismatch and how to fix it. */
     public static String addressMismatch(MemberView member) {
         return ("%1$s has the client address %2$s in its configuration, but the cluster sends clients to %3$s:"
                         + " correct its \"members\" and restart it, or run \"raft-lock members update %1$s --client %2$s\"")

@@ -4,50 +4,51 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** What the Raft group measures of itself. For use by any thread. */
+/** The metrics of the Raft group. For use by any thread. */
 public final class GroupMetrics {
     private final Histogram syncs = new Histogram();
     private final Histogram commits = new Histogram();
-    private final AtomicLong lastLedTerm = new AtomicLong();
+    private final AtomicLong lastTermWithLeader = new AtomicLong();
     private final AtomicLong elections = new AtomicLong();
     private final AtomicLong failedSnapshots = new AtomicLong();
     private final Supplier<SortedMap<String, Boolean>> peers;
 
-    /** 0 without a snapshot. */
+    /** When the current snapshot was written, or 0 if there is none. */
     private volatile long snapshotEpochMillis;
 
     /**
-     * Starts with nothing measured.
+     * Creates empty metrics.
      *
-     * @param peers returns whether each other voter answers, by id; empty unless this node leads
+     * @param peers supplies the reachability of each other voter, by id; empty unless this node is
+     *     the leader
      */
     public GroupMetrics(Supplier<SortedMap<String, Boolean>> peers) {
         this.peers = peers;
     }
 
-    /** Returns how long writes to the log took, with their sync. */
+    /** Returns the latency of log writes, including the sync. */
     public Histogram syncs() {
         return syncs;
     }
 
-    /** Returns how long this node's entries took from their proposal to a majority. */
+    /** Returns the latency of this node's entries from proposal to commit. */
     public Histogram commits() {
         return commits;
     }
 
-    /** Counts an election, unless this node has known the leader of that term before. */
+    /** Counts an election the first time this node learns of the term's leader. */
     public void leaderKnown(long term) {
-        if (lastLedTerm.getAndSet(term) != term) {
+        if (lastTermWithLeader.getAndSet(term) != term) {
             elections.incrementAndGet();
         }
     }
 
-    /** This node has written a snapshot just now. */
+    /** Records that this node has just written a snapshot. */
     public void snapshotTaken() {
         snapshotEpochMillis = System.currentTimeMillis();
     }
 
-    /** This node has loaded a snapshot whose file was written at that time. */
+    /** Records that this node has loaded a snapshot written at the given time. */
     public void snapshotLoaded(long epochMillis) {
         snapshotEpochMillis = epochMillis;
     }
@@ -64,7 +65,7 @@ public final class GroupMetrics {
         return failedSnapshots.get();
     }
 
-    /** Returns NaN without a snapshot. */
+    /** Returns the age of the snapshot, or NaN if there is none. */
     double snapshotAgeSeconds() {
         long written = snapshotEpochMillis;
         return written == 0

@@ -49,7 +49,7 @@ public final class Histogram {
     /** Not a long, which a million holds of three hours would overflow. */
     private final DoubleAdder sumNanos = new DoubleAdder();
 
-    /** Counts a duration; a negative one as zero. */
+    /** Records a duration. A negative duration counts as zero. */
     public void record(long nanos) {
         int bucket = 0;
         while (nanos > BOUNDS_NANOS[bucket]) {
@@ -59,7 +59,7 @@ public final class Histogram {
         sumNanos.add((double) Math.max(0, nanos));
     }
 
-    /** Returns how many durations each bucket has, without those of the buckets below it. */
+    /** Returns the non-cumulative count of each bucket. */
     long[] counts() {
         long[] now = new long[counts.length()];
         Arrays.setAll(now, counts::get);
@@ -74,10 +74,10 @@ public final class Histogram {
     }
 
     /**
-     * Estimates a quantile as Prometheus does: linear within its bucket, and at most the highest
-     * finite bound.
+     * Estimates a quantile as Prometheus does: interpolated linearly within its bucket, and capped
+     * at the highest finite bound.
      *
-     * @param counts of each bucket; not all zero
+     * @param counts the count of each bucket; not all zero
      */
     static double quantileSeconds(double quantile, long[] counts) {
         double rank = quantile * (double) Arrays.stream(counts).sum();

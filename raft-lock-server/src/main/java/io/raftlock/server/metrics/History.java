@@ -9,14 +9,14 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The samples of the last quarter of an hour, so that whoever opens the console sees how the
- * trouble began. For use by any thread: its methods are synchronized.
+ * The samples of the last 15 minutes, so that a newly opened console shows how a problem started.
+ * For use by any thread: its methods are synchronized.
  */
 final class History {
     static final Duration INTERVAL = Duration.ofSeconds(2);
     static final int CAPACITY = (int) Duration.ofMinutes(15).dividedBy(INTERVAL);
 
-    /** What {@link Activity.Rates} are the rates of, since the start. */
+    /** The counts since startup from which {@link Activity.Rates} are derived. */
     record Totals(double granted, double queued, double refused) {}
 
     private final Deque<Activity.Sample> samples = new ArrayDeque<>();
@@ -41,7 +41,7 @@ final class History {
         double seconds = (double) Math.max(1, nowNanos - lastNanos) / 1e9;
         last = totals;
         lastNanos = nowNanos;
-        // The time of day may have been set back.
+        // The wall clock may have been set back.
         samples.removeIf(sample -> sample.timeMillis() >= timeMillis);
         if (samples.size() == CAPACITY) {
             samples.removeFirst();
@@ -66,7 +66,7 @@ final class History {
         return samples.stream().filter(sample -> sample.timeMillis() > timeMillis).toList();
     }
 
-    /** What a histogram has counted since it was last looked at. */
+    /** The values that a histogram has recorded since the previous sample. */
     private static final class Window {
         private final Histogram histogram;
         private long[] seen;

@@ -14,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 /**
  * The metrics of the cluster's members, as this node sees them.
  *
- * @param name of the cluster, as configured
+ * @param name the configured cluster name
  */
 record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHealth> health)
         implements MeterBinder {
@@ -63,7 +63,10 @@ record MemberMetrics(String name, Supplier<ClusterView> view, Supplier<ClusterHe
                 .register(registry);
     }
 
-    /** Has no sample until the node knows the id of its cluster. */
+    /**
+     * Returns the gauge that identifies the cluster. It has no sample until the node knows the
+     * cluster id.
+     */
     GaugeSnapshot cluster() {
         GaugeSnapshot.Builder gauge =
                 GaugeSnapshot.builder()

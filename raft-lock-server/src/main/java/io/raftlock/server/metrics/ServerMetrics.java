@@ -72,9 +72,9 @@ public final class ServerMetrics implements AutoCloseable {
      *
      * @param diskFreeBytes free space on the disk of the data directory, or -1 if unknown
      * @param openConnections how many clients are connected
-     * @param acceptedConnections how many connections there have been since the start, including
+     * @param acceptedConnections how many connections there have been since startup, including
      *     refused ones
-     * @param refusedBusy how many requests have been refused with BUSY since the start
+     * @param refusedBusy how many requests have been refused with BUSY since startup
      */
     public ServerMetrics(
             ReplicatedLog log,
@@ -119,15 +119,15 @@ public final class ServerMetrics implements AutoCloseable {
                 diskFreeBytes,
                 LongSupplier::getAsLong);
         gauge("raftlock.connections", "Client connections", openConnections, IntSupplier::getAsInt);
-        sinceStart(
+        functionCounter(
                 "raftlock.connections.accepted",
                 "Client connections since the start, including refused ones",
                 metrics -> metrics.acceptedConnections.getAsLong());
-        sinceStart(
+        functionCounter(
                 "raftlock.refused.busy",
                 "Requests refused with BUSY since the start",
                 metrics -> metrics.refusedBusy.getAsLong());
-        sinceStart(
+        functionCounter(
                 "raftlock.log.lines.dropped",
                 "Log lines dropped because the log output was too slow",
                 metrics -> (double) LogQueue.SHARED.dropped());
@@ -188,7 +188,7 @@ public final class ServerMetrics implements AutoCloseable {
         state("raftlock.state.bytes", "Estimated heap of the state", log, s -> s.footprintBytes());
     }
 
-    /** Adds the metric of the heap that the state may take. */
+    /** Registers the gauge for the state's heap limit. */
     public void showStateLimit(long bytes) {
         gauge(
                 "raftlock.state.limit.bytes",
@@ -197,20 +197,20 @@ public final class ServerMetrics implements AutoCloseable {
                 Long::doubleValue);
     }
 
-    /** Adds the metric of the entries that the history lacks. */
+    /** Registers the counter of log entries that the history has dropped. */
     public void countDroppedHistory(LongSupplier entries) {
-        sinceStart(
+        functionCounter(
                 "raftlock.history.dropped.entries",
                 "Log entries that the history could not record",
                 metrics -> (double) entries.getAsLong());
     }
 
-    /** Adds the metrics of another part of the node. */
+    /** Registers the metrics of another part of the node. */
     public void register(MeterBinder metrics) {
         metrics.bindTo(registry);
     }
 
-    /** Adds the metrics of the members of the cluster with that name. */
+    /** Registers the membership metrics of the named cluster. */
     public void watchMembers(
             String cluster, Supplier<ClusterView> view, Supplier<ClusterHealth> health) {
         MemberMetrics members = new MemberMetrics(cluster, view, health);
@@ -218,7 +218,7 @@ public final class ServerMetrics implements AutoCloseable {
         collect(members::cluster);
     }
 
-    /** Adds the metrics of the Raft group. */
+    /** Registers the metrics of the Raft group. */
     public void watch(GroupMetrics group) {
         histogram("raftlock_log_sync_seconds", "A write to the log, with its sync", group.syncs());
         histogram(
@@ -230,11 +230,11 @@ public final class ServerMetrics implements AutoCloseable {
                 "Age of this node's snapshot, NaN without one",
                 group,
                 GroupMetrics::snapshotAgeSeconds);
-        sinceStart(
+        functionCounter(
                 "raftlock.snapshots.failed",
                 "Snapshots that could not be written",
                 metrics -> (double) group.failedSnapshots());
-        sinceStart(
+        functionCounter(
                 "raftlock.elections",
                 "Terms in which this node has known a leader",
                 metrics -> (double) group.elections());
@@ -273,10 +273,10 @@ public final class ServerMetrics implements AutoCloseable {
                         .name("raftlock_peer_reachable")
                         .help("1 if that voter answers, on the leader");
         peers.forEach(
-                (id, answers) ->
+                (id, isReachable) ->
                         gauge.dataPoint(
                                 new GaugeDataPointSnapshot(
-                                        answers ? 1 : 0, Labels.of("peer", id), null)));
+                                        isReachable ? 1 : 0, Labels.of("peer", id), null)));
         return gauge.build();
     }
 
@@ -295,9 +295,9 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /**
-     * Adds the metric of failed TLS handshakes.
+     * Registers the counter of failed TLS handshakes.
      *
-     * @param failed how many there have been since the start
+     * @param failed supplies the count since startup
      */
     public void countHandshakes(LongSupplier failed) {
         FunctionCounter.builder("raftlock.tls.handshakes.failed", failed, LongSupplier::getAsLong)
@@ -316,7 +316,7 @@ public final class ServerMetrics implements AutoCloseable {
         Gauge.builder(name, of, value).description(help).strongReference(true).register(registry);
     }
 
-    private void sinceStart(String name, String help, ToDoubleFunction<ServerMetrics> count) {
+    private void functionCounter(String name, String help, ToDoubleFunction<ServerMetrics> count) {
         FunctionCounter.builder(name, this, count).description(help).register(registry);
     }
 
@@ -333,7 +333,7 @@ public final class ServerMetrics implements AutoCloseable {
     public void applied(Entry entry, Applied applied) {
         List<Outcome> counted = new ArrayList<>(applied.outcomes());
         for (int at = 0; at < counted.size(); at++) {
-            // A cancel of no acquire only takes its number, as when an HTTP caller collects a
+            // A no-op cancel only consumes its request number, as when an HTTP caller collects a
             // grant.
             if (counted.get(at) instanceof Outcome.Cancelled
                     && !(entry.commands().get(at).request() instanceof Request.CancelAcquire cancel
@@ -347,14 +347,19 @@ public final class ServerMetrics implements AutoCloseable {
         applied(new Applied(counted, applied.notices()));
     }
 
-    /** Counts the outcomes as they are. For the apply thread. */
+    /**
+     * Counts outcomes and notices without reclassifying any. Must be called on the apply thread.
+     */
     public void applied(Applied applied) {
         applied.outcomes().forEach(outcome -> increment(outcomes.get(outcome.kind())));
-        applied.notices().forEach(this::noticed);
+        applied.notices().forEach(this::countNotice);
     }
 
-    /** Only the leader counts ends, so that a node which replays its log raises no alert. */
-    private void noticed(Notice notice) {
+    /**
+     * Counts a notice. Only the leader counts ended sessions, so that replaying the log raises no
+     * alert.
+     */
+    private void countNotice(Notice notice) {
         increment(notices.get(notice.kind()));
         if (notice instanceof Notice.SessionEnded ended && log.isLeading()) {
             increment(endedSessions.get(ended.reason()));
@@ -365,17 +370,20 @@ public final class ServerMetrics implements AutoCloseable {
         increment(lostHolds.get(cause));
     }
 
-    /** Counts the time from the arrival of an acquire to its grant. For any thread. */
+    /** Records the time from the arrival of an acquire to its grant. For use by any thread. */
     public void acquired(long nanos) {
         acquires.record(nanos);
     }
 
-    /** Counts the time from a grant to the end of its hold. For any thread. */
+    /** Records the time from a grant to the end of its hold. For use by any thread. */
     public void held(long millis) {
         holds.record(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /** Counts how long a list of locks, sessions or waits has read the state. For any thread. */
+    /**
+     * Records how long a listing of locks, sessions or waits spent reading the state. For use by
+     * any thread.
+     */
     public void listRead(long nanos) {
         listReads.record(nanos);
         longestListReadNanos.accumulateAndGet(nanos, Math::max);
