@@ -21,7 +21,8 @@ import java.util.function.Function;
  * A connection to one node, with any number of requests in flight. It has no timeouts and retries
  * nothing. When it closes, unanswered requests fail with an {@link IOException} that says why.
  *
- * <p>Owned by its event loop, where futures complete. Any thread may open it, ask and close it.
+ * <p>Owned by its event loop, where futures complete. Any thread may open it, send requests and
+ * close it.
  */
 public final class Connection {
     private final Executor onLoop;
@@ -33,7 +34,9 @@ public final class Connection {
     private final CompletableFuture<IOException> closed = new CompletableFuture<>();
 
     /**
-     * @param pushes receives the responses that no request asked for
+     * Creates a connection on the given event loop.
+     *
+     * @param pushes receives unsolicited responses
      */
     public Connection(EventLoop loop, Request.Hello hello, Consumer<Response> pushes) {
         this(task -> runOn(loop, task), hello, pushes, events -> new FrameChannel(loop, events));
@@ -42,7 +45,8 @@ public final class Connection {
     /**
      * Creates a connection over any channel, such as a simulated one.
      *
-     * @param onLoop runs a task on the channel's loop, at once if that is the caller
+     * @param onLoop runs a task on the channel's loop, directly if the caller is already on that
+     *     loop
      */
     public Connection(
             Executor onLoop,
@@ -57,10 +61,10 @@ public final class Connection {
     }
 
     /**
-     * Starts to connect, and returns the answer to Hello.
+     * Starts connecting, and returns the response to Hello.
      *
-     * @param node has the remote address, and neither loop nor handler
-     * @param secure adds the handlers for TLS, if any
+     * @param node a bootstrap with the remote address set, but no event loop or handler
+     * @param secure adds the TLS handlers, if any
      */
     public CompletableFuture<Response> open(Bootstrap node, Consumer<Channel> secure) {
         onLoop.execute(() -> frames.connect(node, secure, frames::fail));

@@ -15,7 +15,7 @@ import java.util.Map;
  * The protocol state of one connection: the agreed version, and the calls that await an answer. It
  * does no I/O, so it also runs on a simulated network. Owned by the connection's thread.
  *
- * @param <C> what the caller keeps about a call until it is answered
+ * @param <C> the caller's state for a pending call
  */
 public final class Conversation<C> {
     /** Stands in for the answer to a request that the node would not understand. */
@@ -25,8 +25,8 @@ public final class Conversation<C> {
                     "the node is too old for this request: upgrade all nodes");
 
     /**
-     * Not a map for primitive keys with open addressing: removing the oldest of consecutive keys
-     * moves many others.
+     * Pending calls by call id. An open-addressing map with primitive keys is unsuitable: removing
+     * the oldest of consecutive keys shifts many other entries.
      */
     private final Map<Long, C> unanswered = new HashMap<>();
 
@@ -42,7 +42,9 @@ public final class Conversation<C> {
         return version;
     }
 
-    /** Whether the node knows the request. It closes the connection at one that it does not. */
+    /**
+     * Whether the node supports the request. An unsupported request makes it close the connection.
+     */
     public boolean understands(Request request) {
         return request.requiredVersion() <= version;
     }

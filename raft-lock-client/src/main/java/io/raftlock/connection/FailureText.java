@@ -11,14 +11,14 @@ import java.net.UnknownHostException;
 import java.util.Objects;
 
 /**
- * Says why a node is of no use, without naming it. A node has up to three ports, so the texts point
- * out a wrong one.
+ * Describes why a connection or request to a node failed, without naming the node. A node has
+ * several ports, so the messages point out when the wrong one was used.
  */
 public final class FailureText {
     private static final String WRONG_PORT = "does not speak the lock protocol";
     private static final String ADVICE = "; clients need the client address of a node";
 
-    /** The first byte of what a TLS server says to a caller without TLS. */
+    /** The first byte of a TLS server's response to a plaintext client. */
     private static final byte TLS_ALERT = 21;
 
     /** "HTTP", the first bytes of every HTTP response. */
@@ -48,7 +48,10 @@ public final class FailureText {
                 : Objects.toString(failure.getMessage(), failure.getClass().getSimpleName());
     }
 
-    /** Returns null unless the first bytes from a port show that it is the wrong one. */
+    /**
+     * Returns an error message if the first bytes received show that this is the wrong port or
+     * protocol, or null otherwise.
+     */
     static @Nullable String ofFirstBytes(ByteBuf bytes, boolean isEncrypted) {
         int start = bytes.readerIndex();
         if (bytes.readableBytes() >= Integer.BYTES && bytes.getInt(start) == HTTP_BYTES) {

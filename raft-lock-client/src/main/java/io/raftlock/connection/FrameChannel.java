@@ -22,14 +22,14 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Frames to and from one node over a Netty channel, with or without TLS. All frames sent in one
+ * Exchanges frames with one node over a Netty channel, with or without TLS. All frames sent in one
  * turn of the event loop are written at once. Owned by that loop.
  */
 public class FrameChannel {
-    private static final int FIRST_BUFFER_BYTES = 4 * 1024;
+    private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
-    /** A buffer with more than this is written without waiting for further frames. */
-    private static final int FULL_BUFFER_BYTES = 64 * 1024;
+    /** The buffer size above which frames are flushed immediately. */
+    private static final int FLUSH_THRESHOLD_BYTES = 64 * 1024;
 
     private final EventLoop loop;
     private final Listener listener;
@@ -58,11 +58,13 @@ public class FrameChannel {
     }
 
     /**
-     * Starts to connect. Nothing is called back before this method returns.
+     * Starts connecting. No callback runs before this method returns.
      *
-     * @param node has the remote address, and gets this channel's loop and handlers
-     * @param secure adds the handlers for TLS, if any
-     * @param ifUnreachable tries another address, or calls {@link #fail}
+     * @param node a bootstrap with the remote address set; this method sets its event loop and
+     *     handler
+     * @param secure adds the TLS handlers, if any
+     * @param ifUnreachable called if the attempt fails; must try another address or call {@link
+     *     #fail}
      */
     public void connect(
             Bootstrap node, Consumer<Channel> secure, Consumer<Throwable> ifUnreachable) {
@@ -80,7 +82,8 @@ public class FrameChannel {
                 };
         ChannelFuture connecting = node.group(loop).handler(handlers).connect();
         if (connecting.cause() != null) {
-            // For example because of too many open files: listeners would run on another thread.
+            // After an immediate failure, such as too many open files, listeners would run on
+            // another thread.
             loop.execute(() -> ifUnreachable.accept(connecting.cause()));
             return;
         }
@@ -100,13 +103,13 @@ public class FrameChannel {
             return;
         }
         if (unsent == null) {
-            unsent = channel.alloc().ioBuffer(FIRST_BUFFER_BYTES);
+            unsent = channel.alloc().ioBuffer(INITIAL_BUFFER_BYTES);
         }
         FramePipeline.writeFrame(frame, unsent);
-        if (unsent.readableBytes() > FULL_BUFFER_BYTES) {
+        if (unsent.readableBytes() > FLUSH_THRESHOLD_BYTES) {
             flush();
         } else if (!isFlushScheduled) {
-            // After the tasks already queued on the loop, which may have more to send.
+            // Flush after the tasks already queued on the loop, which may have more to send.
             isFlushScheduled = true;
             loop.execute(this::flush);
         }
@@ -126,7 +129,7 @@ public class FrameChannel {
         }
     }
 
-    /** Whether the node has been shown a certificate. */
+    /** Whether a client certificate was presented to the node. */
     public boolean showsCertificate() {
         return tls != null && tls.engine().getSession().getLocalCertificates() != null;
     }
@@ -164,7 +167,7 @@ public class FrameChannel {
         }
     }
 
-    /** The first handler, until the first bytes arrive. */
+    /** Checks the first bytes received for signs of a wrong port, then removes itself. */
     private final class PortCheck extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -205,7 +208,10 @@ public class FrameChannel {
             fail(hasReceived ? "closed by the node" : FailureText.ofSilentClose(tls != null), null);
         }
 
-        /** A port that closes before it has read everything resets the connection. */
+        /**
+         * Reports an early reset as a silent close: a peer that closes with unread input resets the
+         * connection.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (!hasReceived && cause instanceof IOException && !TlsFailure.isCause(cause)) {

@@ -8,9 +8,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What one end of a connection shows to the other.
+ * The private key and certificate chain with which one end of a connection authenticates.
  *
- * @param chain the certificate of the key, and then those that lead to an authority
+ * @param chain the key's certificate, followed by the certificates that link it to a CA
  */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
     private static final byte[] SAMPLE = {1, 2, 3};
@@ -22,13 +22,14 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     /**
      * Reads both PEM files.
      *
-     * @throws IllegalArgumentException if one cannot be used, or they do not belong together
+     * @throws IllegalArgumentException if a file is unusable, or the key does not match the
+     *     certificate
      */
     public static Identity read(Path certificate, Path key) {
         Identity read =
                 new Identity(
                         new PemFile(key).privateKey(), new PemFile(certificate).certificates());
-        if (!read.belongsTogether(key)) {
+        if (!read.keyMatchesCertificate(key)) {
             throw new IllegalArgumentException(
                     "%s is not the key of the certificate in %s: replace both files"
                             .formatted(key, certificate));
@@ -36,7 +37,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         return read;
     }
 
-    private boolean belongsTogether(Path keyFile) {
+    private boolean keyMatchesCertificate(Path keyFile) {
         Signature signature;
         byte[] signed;
         try {
@@ -60,7 +61,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
             signature.initVerify(chain.get(0).getPublicKey());
             signature.update(SAMPLE);
             return signature.verify(signed);
-        } catch (GeneralSecurityException ofAnotherKind) {
+        } catch (GeneralSecurityException differentKeyType) {
             return false;
         }
     }

@@ -24,14 +24,17 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Decides whose certificates are accepted. If one is not, the exception's message says why in a
- * sentence without its subject, which is the other end.
+ * A trust manager that explains its rejections. Each exception message completes a sentence about
+ * the peer, as in "has a certificate that expired on ...".
  */
 public final class PeerTrust extends X509ExtendedTrustManager {
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
     private static final String ANY_USE = "2.5.29.37.0";
 
-    /** For the checks of the JDK: TLS 1.3 does not choose a cipher by the kind of key. */
+    /**
+     * The authentication type passed to the JDK. TLS 1.3 cipher suites do not depend on the key
+     * type.
+     */
     private static final String ANY_KEY = "UNKNOWN";
 
     /** What a caller's certificate must be issued for. */
@@ -49,7 +52,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         this.callers = callers;
     }
 
-    /** Accepts what one of these authorities has signed. */
+    /** Returns a trust manager that accepts certificates issued by these CAs. */
     public static PeerTrust of(Collection<X509Certificate> authorities) {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
@@ -63,7 +66,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    /** Accepts what the JVM accepts, by its own trust store or the one that its options name. */
+    /** Returns a trust manager that uses the JVM's default or configured trust store. */
     public static PeerTrust ofPlatform() {
         try {
             return new PeerTrust(manager(null), Callers.CLIENTS);
@@ -87,16 +90,16 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Returns the same, but for callers that act as nodes: their certificates must be for servers,
-     * so that a client's does not do.
+     * Returns a copy for incoming connections from other nodes. It requires server certificates, so
+     * that a client cannot pose as a node.
      */
     public PeerTrust forNodes() {
         return new PeerTrust(authorities, Callers.NODES);
     }
 
     /**
-     * Like {@link #forNodes}, but also accepts a certificate that has no extended key usage. One
-     * that is for clients alone is still refused.
+     * Like {@link #forNodes}, but also accepts a certificate that has no extended key usage. A
+     * client-only certificate is still refused.
      */
     public PeerTrust forNodesWithOptionalUsage() {
         return new PeerTrust(authorities, Callers.NODES_WITH_OPTIONAL_USAGE);
@@ -113,7 +116,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                 authorities.checkClientTrusted(chain, keyType);
             }
         } catch (CertificateException refused) {
-            throw explained(chain, refused);
+            throw withExplanation(chain, refused);
         }
     }
 
@@ -140,11 +143,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         try {
             authorities.checkServerTrusted(chain, keyType);
         } catch (CertificateException refused) {
-            throw explained(chain, refused);
+            throw withExplanation(chain, refused);
         }
     }
 
-    /** Also checks that the certificate is for the host that was connected to. */
+    /** Checks the chain, and that the certificate matches the peer's host name. */
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
@@ -171,7 +174,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                         .collect(Collectors.joining(", "));
     }
 
-    private static CertificateException explained(
+    private static CertificateException withExplanation(
             X509Certificate[] chain, CertificateException refused) {
         return new CertificateException(explanation(chain, refused), refused);
     }
@@ -203,8 +206,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Also keeps the session from being resumed. A resumed handshake has no certificate to check,
-     * and earns a new ticket, so its caller would stay authenticated after the certificate expires.
+     * Checks the chain, and prevents TLS session resumption. A resumed handshake checks no
+     * certificate and issues a new ticket, so the peer would stay authenticated after its
+     * certificate expires.
      */
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
@@ -219,7 +223,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         checkClientTrusted(chain, keyType);
     }
 
-    /** Cannot compare the host, which only an engine knows here. */
+    /** Always fails, because this class needs an {@link SSLEngine} to verify the host name. */
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket)
             throws CertificateException {
@@ -227,8 +231,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * None, so that the other end shows the certificate that it has. If it were told the
-     * authorities, it would hide one of another authority, and nobody would say what is wrong.
+     * Returns no issuers, so that the peer presents whichever certificate it has. Given a list, it
+     * would withhold a certificate from another CA, and neither side could report the real problem.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

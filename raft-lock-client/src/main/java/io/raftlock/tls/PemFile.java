@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file in PEM, with certificates or a private key. All methods throw an {@link
+ * A PEM file with certificates or a private key. All methods throw an {@link
  * IllegalArgumentException} that names the file, what was found and what is expected.
  */
 public record PemFile(Path path) {
@@ -37,7 +37,7 @@ public record PemFile(Path path) {
 
     private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
-    /** Returns all certificates, in their order. */
+    /** Returns all certificates, in file order. */
     public List<X509Certificate> certificates() {
         List<X509Certificate> found = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(text());
@@ -47,7 +47,8 @@ public record PemFile(Path path) {
             }
         }
         if (found.isEmpty()) {
-            throw wrong("has no certificate, expected one in PEM (-----BEGIN CERTIFICATE-----)");
+            throw invalidFile(
+                    "has no certificate, expected one in PEM (-----BEGIN CERTIFICATE-----)");
         }
         return List.copyOf(found);
     }
@@ -58,7 +59,7 @@ public record PemFile(Path path) {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException damaged) {
-            throw wrong("has a damaged certificate: replace the file");
+            throw invalidFile("has a damaged certificate: replace the file");
         }
     }
 
@@ -67,17 +68,18 @@ public record PemFile(Path path) {
         String text = text();
         Matcher start = KEY_START.matcher(text);
         if (!start.find()) {
-            throw wrong("has no private key, expected one in PEM (-----BEGIN PRIVATE KEY-----)");
+            throw invalidFile(
+                    "has no private key, expected one in PEM (-----BEGIN PRIVATE KEY-----)");
         }
         String label = start.group(1);
         if (label.startsWith("ENCRYPTED") || start.group(2) != null) {
-            throw wrong(
+            throw invalidFile(
                     "has an encrypted key: decrypt it with \"openssl pkey -in %s -out plain.key\""
                             .formatted(path.getFileName()));
         }
         byte[] key = firstBlock(text, label);
         if (key == null) {
-            throw wrong("has a truncated private key: replace the file");
+            throw invalidFile("has a truncated private key: replace the file");
         }
         return privateKey(
                 switch (label) {
@@ -85,7 +87,7 @@ public record PemFile(Path path) {
                     case "RSA PRIVATE KEY" -> Pkcs8.fromPkcs1(key);
                     case "EC PRIVATE KEY" -> fromSec1(key, text);
                     default ->
-                            throw wrong(
+                            throw invalidFile(
                                     "has a key of type %s, expected one in PKCS#8, PKCS#1 or SEC1"
                                             .formatted(label));
                 });
@@ -94,7 +96,7 @@ public record PemFile(Path path) {
     private byte[] fromSec1(byte[] key, String text) {
         byte[] pkcs8 = Pkcs8.fromSec1(key, firstBlock(text, "EC PARAMETERS"));
         if (pkcs8 == null) {
-            throw wrong("has an EC key that is damaged or names no curve: replace the file");
+            throw invalidFile("has an EC key that is damaged or names no curve: replace the file");
         }
         return pkcs8;
     }
@@ -114,13 +116,13 @@ public record PemFile(Path path) {
             try {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-            } catch (InvalidKeySpecException another) {
-                // The next algorithm may fit.
+            } catch (InvalidKeySpecException wrongAlgorithm) {
+                // Try the next algorithm.
             } catch (GeneralSecurityException missing) {
                 throw new IllegalStateException("every JDK has " + algorithm, missing);
             }
         }
-        throw wrong(
+        throw invalidFile(
                 "has a private key that is damaged, or is not RSA, EdDSA or EC on a named curve");
     }
 
@@ -128,7 +130,7 @@ public record PemFile(Path path) {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException damaged) {
-            throw wrong("is damaged: replace it");
+            throw invalidFile("is damaged: replace it");
         }
     }
 
@@ -136,15 +138,15 @@ public record PemFile(Path path) {
         try {
             return Files.readString(path, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException missing) {
-            throw wrong("does not exist");
+            throw invalidFile("does not exist");
         } catch (IOException unreadable) {
-            throw wrong(
+            throw invalidFile(
                     "cannot be read (%s): give read access to the user that runs this process, also on its directory"
                             .formatted(unreadable.getClass().getSimpleName()));
         }
     }
 
-    private IllegalArgumentException wrong(String problem) {
+    private IllegalArgumentException invalidFile(String problem) {
         return new IllegalArgumentException(path + " " + problem);
     }
 }

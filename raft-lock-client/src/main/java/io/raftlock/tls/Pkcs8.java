@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Converts private keys to PKCS#8 (RFC 5208), the only format that the JDK reads. That is the key
- * in its traditional format, with an identifier of its algorithm in front.
+ * Converts private keys to PKCS#8 (RFC 5208), the only format that the JDK reads. It wraps the
+ * traditional encoding of the key with an algorithm identifier.
  */
 final class Pkcs8 {
     private static final int OCTET_STRING = 0x04;

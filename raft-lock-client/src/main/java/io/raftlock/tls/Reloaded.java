@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What is made of some files, and made again when they have changed. If the new files cannot be
- * used, the former value stays. For use by any thread.
+ * A value that is loaded from files and reloaded when they change. If the new files are unusable,
+ * the previous value stays in effect. Thread-safe.
  */
 public final class Reloaded<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
@@ -23,10 +23,10 @@ public final class Reloaded<T> implements Supplier<T> {
     private final List<Path> files;
     private final List<Supplier<?>> supplied;
     private final UnaryOperator<T> renew;
-    private Object[] used;
+    private Object[] loadedContents;
 
-    /** Files that could not be used, or null. */
-    private Object @Nullable [] refused;
+    /** The file contents that last failed to load, or null. */
+    private Object @Nullable [] rejectedContents;
 
     private boolean hasWarned;
     private volatile boolean isRefused;
@@ -38,7 +38,7 @@ public final class Reloaded<T> implements Supplier<T> {
      * @param read throws an {@link IllegalArgumentException} if they cannot be used
      */
     public Reloaded(List<Path> files, Supplier<T> read) {
-        this(files, read, former -> read.get());
+        this(files, read, previous -> read.get());
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Reloaded<T> implements Supplier<T> {
         this.files = List.copyOf(files);
         this.supplied = List.copyOf(supplied);
         this.renew = renew;
-        this.used = contents();
+        this.loadedContents = contents();
         this.value = read.get();
     }
 
@@ -71,10 +71,10 @@ public final class Reloaded<T> implements Supplier<T> {
      */
     public static <T> Reloaded<T> of(
             List<Path> files, List<Supplier<?>> supplied, Supplier<T> read) {
-        return new Reloaded<>(files, supplied, read, former -> read.get());
+        return new Reloaded<>(files, supplied, read, previous -> read.get());
     }
 
-    /** Returns the value, without a look at the files. */
+    /** Returns the current value without checking the files. */
     @Override
     public T get() {
         return value;
@@ -86,37 +86,37 @@ public final class Reloaded<T> implements Supplier<T> {
     }
 
     /**
-     * Looks whether the files have changed. Warns when they could not be used twice in a row, as
-     * they are seldom all replaced at the same moment. Refused files are tried again each time: a
-     * certificate may have become valid.
+     * Reloads the value if the files have changed. Warns only when the same contents fail twice in
+     * a row, because the files are rarely all replaced at once. Rejected files are retried on every
+     * call, since a certificate may have become valid.
      */
     public synchronized void look() {
         Object[] found = contents();
-        if (Arrays.deepEquals(found, used)) {
-            forgetRefusal();
+        if (Arrays.deepEquals(found, loadedContents)) {
+            clearRejection();
             return;
         }
         try {
             value = renew.apply(value);
-            used = found;
-            forgetRefusal();
+            loadedContents = found;
+            clearRejection();
             LOG.info("new connections use the changed {}", names());
-        } catch (RuntimeException wrong) {
-            // Not only what is expected: an exception would end the task that looks.
-            boolean isSame = Arrays.deepEquals(found, refused);
+        } catch (RuntimeException invalid) {
+            // Catch unexpected exceptions too, because they would cancel the polling task.
+            boolean isSame = Arrays.deepEquals(found, rejectedContents);
             if (isSame && !hasWarned) {
                 LOG.warn(
                         "{}; until then, new connections use the previous files",
-                        wrong.getMessage());
+                        invalid.getMessage());
                 isRefused = true;
             }
-            refused = found;
+            rejectedContents = found;
             hasWarned = isSame;
         }
     }
 
-    private void forgetRefusal() {
-        refused = null;
+    private void clearRejection() {
+        rejectedContents = null;
         isRefused = false;
     }
 
@@ -126,7 +126,10 @@ public final class Reloaded<T> implements Supplier<T> {
                 : "certificates";
     }
 
-    /** Not the times of the files: a copy or a link may keep them. */
+    /**
+     * Reads the contents for comparison. Modification times are unreliable, because a copy or a
+     * link may preserve them.
+     */
     private Object[] contents() {
         return Stream.concat(
                         files.stream().map(Reloaded::content),

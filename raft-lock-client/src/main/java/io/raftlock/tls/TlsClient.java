@@ -14,15 +14,17 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
-/** The end of a connection that has connected to the other one. Speaks TLS 1.3 alone. */
+/** The client side of a TLS connection. Supports only TLS 1.3. */
 public final class TlsClient {
-    /** The only version that is spoken. */
+    /** The only supported protocol version. */
     public static final String PROTOCOL = "TLSv1.3";
 
     private final SslContext context;
 
     /**
-     * @param identity shown to servers that ask for it, or null for none
+     * Creates a TLS client.
+     *
+     * @param identity presented to servers that request a certificate, or null for none
      */
     public TlsClient(PeerTrust trust, @Nullable Identity identity) {
         SslContextBuilder builder =
@@ -43,17 +45,20 @@ public final class TlsClient {
     }
 
     /**
-     * Returns the handler for a new connection. It holds back what is sent until the handshake is
-     * complete.
+     * Returns the handler for a new connection. It buffers writes until the handshake is complete.
      *
-     * @param host that the server's certificate must be for
-     * @param threads on which the handshake is computed, as it would delay the event loop
-     * @param limit for the handshake
+     * @param host the host that the server's certificate must match
+     * @param executor runs the handshake computations, which would delay the event loop
+     * @param timeout the handshake timeout
      */
     public SslHandler handler(
-            ByteBufAllocator allocator, String host, int port, Executor threads, Duration limit) {
-        SslHandler handler = context.newHandler(allocator, host, port, threads);
-        handler.setHandshakeTimeoutMillis(limit.toMillis());
+            ByteBufAllocator allocator,
+            String host,
+            int port,
+            Executor executor,
+            Duration timeout) {
+        SslHandler handler = context.newHandler(allocator, host, port, executor);
+        handler.setHandshakeTimeoutMillis(timeout.toMillis());
         if (UnderscoreHosts.includes(host)) {
             // PeerTrust verifies such a host in place of the JDK.
             SSLParameters parameters = handler.engine().getSSLParameters();

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLException;
 
-/** Says what went wrong with TLS. */
+/** Classifies and describes TLS failures. */
 public final class TlsFailure {
     private static final Pattern ALERT = Pattern.compile("fatal alert: (\\w+)");
 
     private TlsFailure() {}
 
-    /** Whether TLS is what failed. */
+    /** Whether the failure was caused by TLS. */
     public static boolean isCause(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof SSLException || each instanceof CertificateException) {
@@ -30,9 +30,9 @@ public final class TlsFailure {
     }
 
     /**
-     * Whether the other end has closed the connection without a reason, as one without TLS does.
-     * One that gives up early in the handshake says so in a record that is not encrypted yet, and
-     * so cannot be decrypted.
+     * Whether the peer closed the connection without giving a reason, as a peer without TLS does.
+     * This includes a peer that aborts early in the handshake: its alert is not encrypted yet, so
+     * decrypting it fails.
      */
     public static boolean isClosed(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -43,7 +43,7 @@ public final class TlsFailure {
         return false;
     }
 
-    /** Returns a sentence without its subject, which is the other end of the connection. */
+    /** Returns a phrase that completes a sentence about the peer, such as "does not speak TLS". */
     public static String sentence(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             String found = sentenceOf(each);

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * Verifies host names with an underscore, which the JDK rejects whatever the certificate says. Only
- * DNS alternative names count, and a wildcard must be a whole first label before two more.
+ * DNS alternative names count, and a wildcard must be the entire first label, followed by at least
+ * two more.
  */
 final class UnderscoreHosts {
     private static final int DNS_NAME = 2;

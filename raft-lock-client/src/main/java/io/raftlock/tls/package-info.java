@@ -1,4 +1,4 @@
-/** TLS for both ends of a connection: keys, certificates, and what is wrong with them. */
+/** TLS for both ends of a connection: keys, certificates, and error messages. */
 @NullMarked
 package io.raftlock.tls;
 

@@ -135,8 +135,9 @@ public final class ColumnGuard {
     }
 
     /**
-     * Returns whether the fence was lower. Only a row that changes is matched, so the count is the
-     * same whether the driver reports matched or changed rows.
+     * Raises the fence if it is below the token, and returns whether it was. The statement matches
+     * only a row that it changes, so the count is the same whether the driver reports matched or
+     * changed rows.
      */
     private boolean raise(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
@@ -155,9 +156,10 @@ public final class ColumnGuard {
     }
 
     /**
-     * In MySQL's REPEATABLE READ, a transaction sees the current version of a row only if it has
-     * changed the row itself. If another connection raised the fence to the same token, the
-     * snapshot may be from before that, and miss the last write of an earlier holder.
+     * Checks that the transaction's snapshot includes the raised fence. In MySQL's REPEATABLE READ,
+     * a transaction sees the current version of a row only if it has changed the row itself. If
+     * another connection raised the fence to the same token, the snapshot may be from before that,
+     * and miss the last write of an earlier holder.
      */
     private void requireFenceInSnapshot(Connection connection, FencingToken token, RowKey key)
             throws SQLException {
@@ -260,7 +262,7 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object[] values)
             throws SQLException {
-        // On lines of its own, the condition cannot become part of a comment in the assignments.
+        // The line break keeps a trailing comment in the assignments from hiding the condition.
         String statement =
                 "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
                         .formatted(

@@ -6,12 +6,13 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 
 /**
- * The statements of a {@link TableGuard} for one kind of database. The one that raises a token
- * locks the row until the transaction ends, whether it finds, changes or inserts it.
+ * The statements of a {@link TableGuard} for one kind of database. The statement that raises a
+ * token locks the row until the transaction ends, whether it finds, changes or inserts it.
  */
 enum Dialect {
     /**
-     * The advisory lock is for programs that start together: IF NOT EXISTS alone fails for some.
+     * The advisory lock serializes table creation: IF NOT EXISTS alone can fail when several
+     * applications start at once.
      */
     POSTGRESQL(
             """
@@ -25,9 +26,9 @@ enum Dialect {
             1),
 
     /**
-     * Names are bytes, as text of equal letters in another case, or with blanks at its end, is
-     * equal here. A row that is inserted counts as 1, and a changed one as 2. One that stays as it
-     * is counts as 0 or 1, depending on the driver's option useAffectedRows.
+     * Names are stored as bytes, because MySQL's text comparison ignores case and trailing spaces.
+     * The update count is 1 for an inserted row and 2 for a changed one. For an unchanged row it is
+     * 0 or 1, depending on the driver option {@code useAffectedRows}.
      */
     MYSQL(
             """
@@ -50,12 +51,12 @@ enum Dialect {
 
     private final String create;
     private final String raise;
-    private final int raised;
+    private final int acceptedUpdateCount;
 
-    Dialect(String create, String raise, int raised) {
+    Dialect(String create, String raise, int acceptedUpdateCount) {
         this.create = create;
         this.raise = raise;
-        this.raised = raised;
+        this.acceptedUpdateCount = acceptedUpdateCount;
     }
 
     static Dialect of(Connection connection) throws SQLException {
@@ -91,14 +92,14 @@ enum Dialect {
     }
 
     /**
-     * Returns the number of rows that the statement reports only if the token was not refused. For
-     * any other number the row has to be read.
+     * Returns the update count that proves that the token was accepted. Any other count is
+     * inconclusive, and the caller must read the row.
      */
-    int raised() {
-        return raised;
+    int acceptedUpdateCount() {
+        return acceptedUpdateCount;
     }
 
-    /** Returns the name as the table has it. */
+    /** Returns the lock name in the form that the table stores. */
     Object key(String lockName) {
         return this == MYSQL ? lockName.getBytes(StandardCharsets.UTF_8) : lockName;
     }

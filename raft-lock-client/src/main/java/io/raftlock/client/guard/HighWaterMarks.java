@@ -41,7 +41,7 @@ public final class HighWaterMarks {
     private final int limit;
     private final Map<String, Mark> marks = new HashMap<>();
 
-    /** Marks that are kept between calls, the one that accepted a token longest ago first. */
+    /** The marks retained between calls, least recently accepted first. */
     private final Set<Mark> kept = new LinkedHashSet<>();
 
     private long highestForgotten;
@@ -159,7 +159,7 @@ public final class HighWaterMarks {
         /** Held while the mark is read and raised, and while a task runs. */
         final ReentrantLock lock = new ReentrantLock();
 
-        /** Calls that use this mark, guarded by the monitor of all marks. */
+        /** The number of calls using this mark. Guarded by the {@link HighWaterMarks} monitor. */
         int users;
 
         /** Does not change while nobody uses the mark. */

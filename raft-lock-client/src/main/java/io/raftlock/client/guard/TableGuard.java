@@ -129,14 +129,17 @@ public final class TableGuard {
         return token;
     }
 
-    /** Returns whether the token was not refused for certain. */
+    /**
+     * Returns true if the token was definitely accepted, or false if the row must be read to find
+     * out.
+     */
     private boolean raise(Connection connection, Dialect dialect, Object key, FencingToken token)
             throws SQLException {
         try {
             return execute(connection, dialect, key, token);
         } catch (SQLIntegrityConstraintViolationException insertedMeanwhile) {
-            // In H2, if another transaction inserted the row after this one had looked for it. A
-            // second look finds it, except in a snapshot from before.
+            // H2 throws this if another transaction inserted the row after this one looked for it.
+            // A retry finds the row, unless this transaction reads from an older snapshot.
             if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
                 throw new SQLTransactionRollbackException(
                         "another transaction checked this lock first: retry this transaction",
@@ -154,7 +157,7 @@ public final class TableGuard {
             raise.setObject(1, key);
             raise.setLong(2, token.value());
             raise.setLong(3, token.value());
-            return raise.executeUpdate() == dialect.raised();
+            return raise.executeUpdate() == dialect.acceptedUpdateCount();
         }
     }
 

@@ -6,7 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.OptionalLong;
 
-/** The column of a table that has the highest token that each row has seen. */
+/** The table column that stores the highest token that each row has seen. */
 record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
 
     /**
