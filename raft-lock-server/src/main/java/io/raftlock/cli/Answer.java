@@ -12,10 +12,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** What a node answered to a status request, if it did. */
+/** The result of querying one node for its status. */
 sealed interface Answer {
 
-    /** Returns where the node was asked. */
+    /** Returns the endpoint that was queried. */
     Endpoint endpoint();
 
     /** Returns the node's id, or empty if it is unknown. */
@@ -30,13 +30,14 @@ sealed interface Answer {
     String raftAddress();
 
     /**
-     * The node answered.
+     * A node that responded. Each optional component is empty if the node is too old to report it,
+     * or did not report it in time.
      *
-     * @param members in its log; empty if the node is too old to tell, or did not tell in time
-     * @param membership that it knows, with all addresses; empty as above
-     * @param view of its cluster; empty as above
-     * @param info its version and start time; empty as above
-     * @param progress of its cluster; empty as above
+     * @param members the members according to the node's log
+     * @param membership its copy of the replicated membership, with all addresses
+     * @param view its view of the cluster
+     * @param info its version and start time
+     * @param progress the progress of its cluster
      */
     record Up(
             Endpoint endpoint,
@@ -50,7 +51,7 @@ sealed interface Answer {
         /** The role of a node that does not take part in the cluster yet. */
         private static final String NOT_STARTED = "UNINITIALIZED";
 
-        /** Makes the answer of a node that does not describe its cluster. */
+        /** Creates the answer of a node that does not describe its cluster. */
         Up(
                 Endpoint endpoint,
                 NodeStatus status,
@@ -81,7 +82,10 @@ sealed interface Answer {
                                             : new ClusterHealth(all));
         }
 
-        /** Returns its latest applied index. With a large state, the status is seconds old. */
+        /**
+         * Returns the node's latest applied index. The index in the status can be seconds old if
+         * the state is large.
+         */
         long appliedIndex() {
             return progress.map(Response.Progress::appliedIndex).orElse(status.appliedIndex());
         }
@@ -92,7 +96,7 @@ sealed interface Answer {
                     .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
         }
 
-        /** Whether the node leads, by its own word. */
+        /** Whether the node claims to be the leader. */
         boolean leads() {
             return status.role().equals(StatusReport.LEADER);
         }
@@ -112,7 +116,7 @@ sealed interface Answer {
         }
     }
 
-    /** The node did not answer, or not as a node does. */
+    /** A node that did not respond, or did not respond with a status. */
     record Down(Endpoint endpoint, String why) implements Answer {
         @Override
         public String name() {

@@ -19,8 +19,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Reads the command line independently of the locale, by which the JVM decodes it. Arguments are
- * decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. The
+ * Reads the command line independently of the locale, which the JVM uses to decode it. Arguments
+ * are decoded as UTF-8, and each invalid byte is kept as a lone surrogate, as Python does. The
  * converters then refuse such bytes in a name, and restore them in a path.
  */
 final class Arguments {
@@ -30,8 +30,8 @@ final class Arguments {
     private Arguments() {}
 
     /**
-     * Returns the arguments of this process; as the JVM decoded them if their bytes are not
-     * available.
+     * Returns the arguments of this process, falling back to the JVM's decoding if the raw bytes
+     * are unavailable.
      */
     static String[] ofProcess(String[] decoded) {
         if (Arrays.stream(decoded).allMatch(Arguments::isAscii)) {
@@ -81,7 +81,7 @@ final class Arguments {
         return path;
     }
 
-    /** Converts text for people, which may also be in the encoding of the locale. */
+    /** Converts free-form text, which may also be in the encoding of the locale. */
     static final class FreeText implements ITypeConverter<String> {
         @Override
         public String convert(String argument) {
@@ -89,7 +89,9 @@ final class Arguments {
         }
     }
 
-    /** Converts an argument for a child process, which the JVM encodes by the locale again. */
+    /**
+     * Converts an argument for a child process, which the JVM re-encodes in the locale's charset.
+     */
     static final class InLocale implements ITypeConverter<String> {
         @Override
         public String convert(String argument) {
@@ -119,7 +121,10 @@ final class Arguments {
         return bytes.toByteArray();
     }
 
-    /** U+FFFD is what is left of an invalid byte that something else has decoded. */
+    /**
+     * Whether the argument was valid UTF-8. U+FFFD marks an invalid byte that another decoder has
+     * already replaced.
+     */
     private static boolean isUtf8(String argument) {
         return argument.codePoints().noneMatch(each -> isEscape(each) || each == '\uFFFD');
     }

@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
             "  raft-lock backup - | gzip >locks.backup.gz"
         })
 final class BackupCommand implements Callable<Integer> {
-    private static final String PART = ".backup.part";
+    private static final String PARTIAL_SUFFIX = ".backup.part";
 
     @Mixin private Output output = new Output();
 
@@ -51,29 +51,30 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Path named = Objects.requireNonNull(file);
+        Path target = Objects.requireNonNull(file);
         try {
-            return StandardStreams.isDash(named) ? toStandardOutput() : toFile(named);
+            return StandardStreams.isDash(target) ? toStandardOutput() : toFile(target);
         } catch (IOException failure) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "%s cannot be written (%s): check the directory and its free space"
                             .formatted(
-                                    StandardStreams.isDash(named) ? "the temporary file" : named,
+                                    StandardStreams.isDash(target) ? "the temporary file" : target,
                                     failure));
         }
     }
 
-    private int toFile(Path named) throws IOException, InterruptedException {
-        requireReplaceable(named);
-        // A command that is killed during the download leaves nothing behind.
+    private int toFile(Path target) throws IOException, InterruptedException {
+        requireReplaceable(target);
+        // Spool the download, so that nothing is left behind if the command is killed during it.
         try (FileChannel spool =
-                StandardStreams.spoolFile(named.toAbsolutePath().resolveSibling("."))) {
+                StandardStreams.spoolFile(target.toAbsolutePath().resolveSibling("."))) {
             Backup written = download(spool);
             try (OutputFile out =
-                    OutputFile.draft(named, PART, Channels.newInputStream(spool.position(0)))) {
-                out.handOver();
-                requireReplaceable(named);
+                    OutputFile.draft(
+                            target, PARTIAL_SUFFIX, Channels.newInputStream(spool.position(0)))) {
+                out.inheritOwner();
+                requireReplaceable(target);
                 if (force) {
                     out.replace();
                 } else {
@@ -85,26 +86,26 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void requireReplaceable(Path named) {
-        if (!Files.exists(named, LinkOption.NOFOLLOW_LINKS)) {
+    private void requireReplaceable(Path target) {
+        if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        if (!Files.isRegularFile(named, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     ("%s is a link, a device or a directory, which a backup never replaces:"
                                     + " specify a regular file, or - for standard output")
-                            .formatted(named));
+                            .formatted(target));
         }
         if (!force) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "%s already exists: choose another file, or replace it with --force"
-                            .formatted(named));
+                            .formatted(target));
         }
     }
 
-    /** Writes nothing before the backup is whole, as a download may have to begin again. */
+    /** Writes the backup only once it is complete, because the download may have to restart. */
     private int toStandardOutput() throws IOException, InterruptedException {
         StandardStreams.refuseTerminal(1, "redirect the output, or specify a file");
         try (FileChannel spool = StandardStreams.spoolFile()) {

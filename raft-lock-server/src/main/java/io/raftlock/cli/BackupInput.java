@@ -16,14 +16,16 @@ import java.nio.file.Path;
 final class BackupInput {
     private BackupInput() {}
 
-    /** Returns how messages name the file. */
+    /** Returns the file's name for use in messages. */
     static String nameOf(Path file) {
         return StandardStreams.isDash(file) ? "the standard input" : file.toString();
     }
 
     /**
-     * @param file or "-" for the standard input
-     * @throws CommandException if there is no whole backup
+     * Reads and verifies a backup.
+     *
+     * @param file the path, or "-" for standard input
+     * @throws CommandException if the input is not a complete backup
      */
     static Backup read(Path file) {
         try {
@@ -48,11 +50,14 @@ final class BackupInput {
         }
     }
 
-    /** The checksum is at the end, and is checked before anything is decoded. */
+    /**
+     * Reads a stream through a temporary file, because the trailing checksum must be verified
+     * before anything is decoded.
+     */
     private static Backup spooled(InputStream in, String name) throws IOException, BackupException {
         try (FileChannel spool = StandardStreams.spoolFile()) {
             OutputStream out = Channels.newOutputStream(spool);
-            // What is no backup may never end, as /dev/zero.
+            // Check the header first: other input, such as /dev/zero, may never end.
             byte[] head = in.readNBytes(Backup.HEAD_BYTES);
             Backup.requireHead(name, head);
             out.write(head);

@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
-/** Makes certificates for trials. */
+/** Creates certificates for evaluation. */
 @Command(
         name = "certs",
         description = {
@@ -45,8 +45,8 @@ final class CertsCommand implements Callable<Integer> {
     /** The user of the systemd unit. */
     private static final String SERVICE_USER = "raft-lock";
 
-    /** Clocks of other machines may be late. */
-    private static final Duration EARLIER = Duration.ofHours(1);
+    /** How far certificates are backdated, because other machines' clocks may be behind. */
+    private static final Duration BACKDATE = Duration.ofHours(1);
 
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
@@ -94,7 +94,7 @@ final class CertsCommand implements Callable<Integer> {
         try {
             createDirectory(out.toAbsolutePath());
             written.putArray("files");
-            make(out);
+            issueCertificates(out);
             output.printIfJson(written);
         } catch (IOException failure) {
             throw new CommandException(
@@ -117,17 +117,17 @@ final class CertsCommand implements Callable<Integer> {
         for (String host : hosts) {
             try {
                 HostPort unused = new HostPort(host.contains(":") ? "[" + host + "]" : host, 1);
-            } catch (IllegalArgumentException wrong) {
+            } catch (IllegalArgumentException invalid) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
+                        ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
             }
         }
         return hosts;
     }
 
-    private void make(Path out) throws IOException {
+    private void issueCertificates(Path out) throws IOException {
         Instant now = Instant.now();
-        Instant from = now.minus(EARLIER);
+        Instant from = now.minus(BACKDATE);
         Instant until = now.plus(Duration.ofDays(days));
         TrialAuthority authority = authority(out, from, now.plus(Duration.ofDays(MAX_DAYS)));
         for (Map.Entry<String, String> node : nodes.entrySet()) {
@@ -163,7 +163,7 @@ final class CertsCommand implements Callable<Integer> {
         try (OutputFile file = draft(key, TrialAuthority.keyPem(identity))) {
             // No node needs the key of the CA.
             if (!name.equals("ca")) {
-                handOverKey(file, key, nodes.containsKey(name));
+                setKeyOwner(file, key, nodes.containsKey(name));
             }
             file.replace();
         }
@@ -184,11 +184,14 @@ final class CertsCommand implements Callable<Integer> {
                 file, ".part", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** A new key for a node goes to the service's user, if root would keep it otherwise. */
-    private static void handOverKey(OutputFile file, Path key, boolean isOfNode)
+    /**
+     * Sets the owner of a key file. A new node key that root would otherwise own goes to the
+     * service user.
+     */
+    private static void setKeyOwner(OutputFile file, Path key, boolean isNodeKey)
             throws IOException {
-        file.handOver();
-        if (isOfNode
+        file.inheritOwner();
+        if (isNodeKey
                 && !Files.exists(key)
                 && file.attributes().getOwner().getName().equals("root")) {
             try {
@@ -203,7 +206,10 @@ final class CertsCommand implements Callable<Integer> {
         }
     }
 
-    /** Nodes must reach their files whatever the umask. The keys have permissions of their own. */
+    /**
+     * Creates missing directories as world-readable, so that nodes can reach their files regardless
+     * of the umask. Keys are protected by their own permissions.
+     */
     private static void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             createDirectory(Objects.requireNonNull(directory.getParent()));

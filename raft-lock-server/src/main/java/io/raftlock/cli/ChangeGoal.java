@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the members are to be after a change.
+ * The intended result of a membership change.
  *
- * @param before the members when the change was asked for
+ * @param before the membership when the change was requested
  */
-record ChangeGoal(MembershipChange change, NamedMembers before) {
+record ChangeGoal(MembershipChange change, ReplicatedMembers before) {
 
-    /** Returns the member that is to vote at these addresses, if there is one. */
+    /** Returns the member that should end up as a voter, with its intended addresses, if any. */
     Optional<MemberAddresses> voter() {
         if (change instanceof MembershipChange.Add add) {
             return Optional.of(add.member());
@@ -29,25 +29,25 @@ record ChangeGoal(MembershipChange change, NamedMembers before) {
                 : Optional.empty();
     }
 
-    /** Returns the member that is to leave, if there is one. */
-    Optional<String> leaver() {
+    /** Returns the id of the member being removed, if any. */
+    Optional<String> removedMember() {
         if (change instanceof MembershipChange.Remove remove) {
             return Optional.of(remove.id());
         }
-        return change instanceof MembershipChange.Replace replace && !getsAnotherDisk()
+        return change instanceof MembershipChange.Replace replace && !replacesDisk()
                 ? Optional.of(replace.id())
                 : Optional.empty();
     }
 
-    /** Whether a member is to come back with another disk: its entry looks the same after that. */
-    private boolean getsAnotherDisk() {
+    /** Whether a member rejoins with a new disk, which leaves its entry looking unchanged. */
+    private boolean replacesDisk() {
         return change instanceof MembershipChange.Replace replace
                 && replace.id().equals(replace.by().id());
     }
 
-    /** Returns what the operator has to do once the change has begun, if there is something. */
-    Optional<String> task() {
-        if (getsAnotherDisk()) {
+    /** Returns the action that the operator must take once the change has begun, if any. */
+    Optional<String> operatorAction() {
+        if (replacesDisk()) {
             return voter().map(
                             member ->
                                     "start %s with an empty data directory".formatted(member.id()));
@@ -62,12 +62,12 @@ record ChangeGoal(MembershipChange change, NamedMembers before) {
                 : Optional.empty();
     }
 
-    /** Whether there is nothing to do, by the answers from before the change. */
+    /** Whether the goal was already met, according to a report from before the change. */
     boolean wasReached(StatusReport report) {
-        return isMet(before) && (!getsAnotherDisk() || runs(report));
+        return isMet(before) && (!replacesDisk() || isVoterRunning(report));
     }
 
-    private boolean runs(StatusReport report) {
+    private boolean isVoterRunning(StatusReport report) {
         return report.answers().stream()
                 .filter(Answer.Up.class::isInstance)
                 .filter(node -> !((Answer.Up) node).isNotStarted())
@@ -79,35 +79,35 @@ record ChangeGoal(MembershipChange change, NamedMembers before) {
     /**
      * Whether the change is complete.
      *
-     * @param begunVersion of the members with the change under way: a node that is behind has an
-     *     older one, in which everything may look complete
+     * @param startVersion the membership version in which the change began. A lagging node has an
+     *     older version, in which the goal may appear to be met
      */
-    boolean isReached(NamedMembers now, long begunVersion) {
-        return isMet(now) && now.version() >= begunVersion;
+    boolean isReached(ReplicatedMembers now, long startVersion) {
+        return isMet(now) && now.version() >= startVersion;
     }
 
-    private boolean isMet(NamedMembers now) {
-        return hasVoter(now) && leaver().flatMap(now::stateOf).isEmpty();
+    private boolean isMet(ReplicatedMembers now) {
+        return hasVoter(now) && removedMember().flatMap(now::stateOf).isEmpty();
     }
 
-    boolean hasVoter(NamedMembers now) {
+    boolean hasVoter(ReplicatedMembers now) {
         return voter().isEmpty()
                 || now.entriesOf(voter().get().id())
                         .equals(List.of(new Member(voter().get(), MemberState.VOTER)));
     }
 
     /** Returns the outcome in a sentence. */
-    String outcome(NamedMembers now) {
+    String outcome(ReplicatedMembers now) {
         List<String> parts = new ArrayList<>();
         voter().ifPresent(member -> parts.add(member.id() + " votes"));
-        leaver().ifPresent(id -> parts.add(id + " is not a member"));
+        removedMember().ifPresent(id -> parts.add(id + " is not a member"));
         parts.add("the members are " + String.join(", ", now.ids()));
         return String.join("; ", parts);
     }
 
     /** Returns why there is nothing to do. */
     String whyNothingToDo() {
-        return getsAnotherDisk()
+        return replacesDisk()
                 ? "%s is running and is a voter; to give it an empty disk, stop it first"
                         .formatted(voter().get().id())
                 : outcome(before);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The options that all commands have that change the members. */
+/** Options shared by the commands that change the membership. */
 final class ChangeOptions {
     @Mixin private Output output = new Output();
 
@@ -32,18 +32,19 @@ final class ChangeOptions {
     private Duration wait = Duration.ofMinutes(10);
 
     /**
-     * Has the leader make a change, and waits until it is done.
+     * Asks the leader to make a change, and waits for it to complete.
      *
-     * @param change returns it for the present members
+     * @param change builds the change from the current membership
      * @return the exit code
      */
-    int run(Function<NamedMembers, MembershipChange> change) throws InterruptedException {
+    int run(Function<ReplicatedMembers, MembershipChange> change) throws InterruptedException {
         Targets nodes = Objects.requireNonNull(targets);
         String secret = nodes.adminSecret(user);
 
         try (StatusProbe probe = new StatusProbe(nodes.calls(user))) {
             MemberSearch.Found before = new MemberSearch(probe).find(nodes.resolve());
-            ChangeGoal goal = new ChangeGoal(change.apply(before.named()), before.named());
+            ChangeGoal goal =
+                    new ChangeGoal(change.apply(before.replicated()), before.replicated());
             return new ChangeRun(probe, goal, output).run(before.report(), secret, wait);
         }
     }

@@ -7,23 +7,23 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Says what a change of the members is waiting for, and what the operator has to do for it.
+ * Describes what a membership change is waiting for, and what the operator must do.
  *
- * @param entries that the leader had applied when the change began
+ * @param leaderAppliedIndex the leader's applied index when the change began
  */
-record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
+record ChangeProgress(ChangeGoal goal, StatusReport now, long leaderAppliedIndex) {
 
     String text() {
-        Optional<NamedMembers> named = now.membership().named();
-        if (named.isEmpty() || now.leader().isEmpty()) {
+        Optional<ReplicatedMembers> replicated = now.membership().replicated();
+        if (replicated.isEmpty() || now.leader().isEmpty()) {
             return now.split()
                     .map(Split::text)
                     .orElse("there is no leader; the change will continue when one is elected");
         }
         return goal.voter()
-                .filter(member -> !goal.hasVoter(named.get()))
-                .map(member -> joining(member, named.get().stateOf(member.id())))
-                .or(() -> goal.leaver().map(id -> id + " leaves"))
+                .filter(member -> !goal.hasVoter(replicated.get()))
+                .map(member -> joining(member, replicated.get().stateOf(member.id())))
+                .or(() -> goal.removedMember().map(id -> id + " leaves"))
                 .orElse("the change is starting");
     }
 
@@ -32,7 +32,7 @@ record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
             return "the change is starting";
         }
         return switch (state.get()) {
-            case VOTER, LEAVING, AWAITED -> goal.task().orElse("start " + member.id());
+            case VOTER, LEAVING, AWAITED -> goal.operatorAction().orElse("start " + member.id());
             case JOINING -> catchUp(member);
         };
     }
@@ -52,6 +52,6 @@ record ChangeProgress(ChangeGoal goal, StatusReport now, long entries) {
                 "%s is catching up: %,d of %,d entries",
                 member.id(),
                 applied,
-                Math.max(applied, entries));
+                Math.max(applied, leaderAppliedIndex));
     }
 }

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One change of the members: has the leader begin it, and shows how far it is. The cluster carries
- * it out by itself, so this can be interrupted and repeated.
+ * Starts a membership change and reports its progress. The cluster completes the change on its own,
+ * so the command can be interrupted and repeated.
  */
 record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
-    /** Short for a person, and long for a node that sums up a large state for its status. */
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    /**
+     * Short enough to feel responsive, but long enough to spare nodes that summarize a large state
+     * for their status.
+     */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** Returns the exit code. */
     int run(StatusReport before, String secret, Duration wait) throws InterruptedException {
@@ -25,37 +28,42 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
             return ExitCode.OK;
         }
         long startNanos = System.nanoTime();
-        long begunVersion = begin(before, secret);
+        long startVersion = begin(before, secret);
         ProgressLines progress = new ProgressLines(output.err());
         if (wait.isZero()) {
-            String begun = "the change has begun" + goal.task().map(task -> ": " + task).orElse("");
-            progress.last(begun);
+            String begun =
+                    "the change has begun"
+                            + goal.operatorAction()
+                                    .map(operatorAction -> ": " + operatorAction)
+                                    .orElse("");
+            progress.showNow(begun);
             output.printIfJson(json("begun", begun));
             return ExitCode.OK;
         }
         List<Endpoint> endpoints = before.endpoints();
-        long entries = before.leaderApplied();
+        long leaderAppliedIndex = before.leaderApplied();
         while (true) {
             StatusReport now = probe.ask(endpoints);
-            Optional<NamedMembers> members = now.membership().named();
-            if (members.filter(each -> goal.isReached(each, begunVersion)).isPresent()) {
+            Optional<ReplicatedMembers> members = now.membership().replicated();
+            if (members.filter(each -> goal.isReached(each, startVersion)).isPresent()) {
                 now.health()
-                        .ifPresent(health -> health.addressMismatches().forEach(progress::last));
+                        .ifPresent(health -> health.addressMismatches().forEach(progress::showNow));
                 print("done", goal.outcome(members.get()));
                 return ExitCode.OK;
             }
-            String state = new ChangeProgress(goal, now, entries).text();
+            String state = new ChangeProgress(goal, now, leaderAppliedIndex).text();
             if (System.nanoTime() - startNanos >= wait.toNanos()) {
-                progress.last("not done yet, but the cluster continues with the change: " + state);
+                progress.showNow(
+                        "not done yet, but the cluster continues with the change: " + state);
                 output.printIfJson(json("unfinished", state));
                 return ExitCode.NOT_FINISHED;
             }
             progress.show(state);
             if (members.isPresent()) {
-                // All of those that were asked first may leave.
+                // The change may remove all the nodes that were queried at first.
                 endpoints = now.endpoints();
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
@@ -67,7 +75,7 @@ record ChangeRun(StatusProbe probe, ChangeGoal goal, Output output) {
         return JsonText.object().put("outcome", outcome).put("message", message);
     }
 
-    /** Returns the version of the members with the change under way. */
+    /** Starts the change, and returns the membership version in which it began. */
     private long begin(StatusReport before, String secret) throws InterruptedException {
         LeaderCalls leader =
                 new LeaderCalls(

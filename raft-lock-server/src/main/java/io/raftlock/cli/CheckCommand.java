@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
-/** Tells when the next node of a rolling restart may be stopped. */
+/** Checks whether the next node in a rolling restart can safely be stopped. */
 @Command(
         name = "check",
         description = {
@@ -36,11 +36,14 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true,
         footer = "  raft-lock check n2 --wait 60s")
 final class CheckCommand implements Callable<Integer> {
-    /** Between two reports. A node that keeps up catches up with the first one in this time. */
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    /**
+     * The time between status reports. It lets a healthy node reach the leader's index in the
+     * previous report.
+     */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Long enough not to show a line for each applied entry. */
-    private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(2);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -69,7 +72,7 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Targets nodes = Objects.requireNonNull(targets);
         List<Endpoint> endpoints = nodes.resolve();
-        ProgressLines progress = new ProgressLines(output.err(), BETWEEN_REPORTS);
+        ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();
         try (StatusProbe probe = new StatusProbe(nodes.calls())) {
             StatusReport before = probe.ask(endpoints);
@@ -77,11 +80,11 @@ final class CheckCommand implements Callable<Integer> {
                 return awaitRestart(new RestartWatch(probe.calls(), find(before)));
             }
             while (true) {
-                Thread.sleep(PAUSE.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
                 StatusReport now = probe.ask(endpoints);
                 Optional<String> obstacle = new Redundancy(before, now).obstacle(find(now));
-                boolean isOver = System.nanoTime() - startNanos >= wait.toNanos();
-                if (obstacle.isEmpty() || isOver) {
+                boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
+                if (obstacle.isEmpty() || hasTimedOut) {
                     now.health()
                             .flatMap(ClusterHealth::unavailability)
                             .ifPresent(
@@ -96,8 +99,8 @@ final class CheckCommand implements Callable<Integer> {
                             json(obstacle), name + " has caught up, and one more node may stop");
                     return ExitCode.OK;
                 }
-                if (isOver) {
-                    progress.last(obstacle.get());
+                if (hasTimedOut) {
+                    progress.showNow(obstacle.get());
                     output.printIfJson(json(obstacle));
                     return now.leader().isEmpty() && now.split().isEmpty()
                             ? ExitCode.NO_LEADER
@@ -120,7 +123,7 @@ final class CheckCommand implements Callable<Integer> {
                 output.printIfJson(json(Optional.of(problem)));
                 return ExitCode.NOT_REDUNDANT;
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         output.print(json(Optional.empty()), name + " has restarted");
         return ExitCode.OK;

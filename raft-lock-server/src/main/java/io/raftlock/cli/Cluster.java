@@ -15,10 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** The options that say which cluster to ask, and as whom. */
+/** Options that select the cluster and the credentials. */
 final class Cluster {
-    /** Longer than a cluster that is well takes to answer. */
-    private static final Duration FIRST_ANSWER = Duration.ofSeconds(1);
+    /** Longer than a healthy cluster takes to respond. */
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
     @Mixin private @Nullable Targets targets;
 
@@ -37,13 +37,13 @@ final class Cluster {
         return targets().adminSecretIfAny(user);
     }
 
-    /** Returns new connections to whichever node leads. */
+    /** Returns a new sender of requests to the current leader. */
     LeaderCalls leader() {
         List<HostPort> nodes = addresses();
         return new LeaderCalls(targets().calls(user), nodes);
     }
 
-    /** Returns a client that knows the nodes, the user, and how to encrypt. */
+    /** Returns a client builder configured with the endpoints, credentials and TLS options. */
     RaftLockClient.Builder client() {
         RaftLockClient.Builder builder = plainClient();
         targets().tls().ifPresent(builder::tls);
@@ -51,7 +51,8 @@ final class Cluster {
     }
 
     /**
-     * Reports a forgotten {@code --ca}, with which a client would search until its time is over.
+     * Reports a forgotten {@code --ca}, which would otherwise leave the client retrying until it
+     * times out.
      *
      * @throws CommandException if the nodes require TLS, and the client does not use it
      */
@@ -60,16 +61,16 @@ final class Cluster {
             return;
         }
         try {
-            Duration unused = client.ping(FIRST_ANSWER);
+            Duration unused = client.ping(PING_TIMEOUT);
         } catch (LockException unanswered) {
-            // Any other cause is reported by the request that follows, if it lasts.
+            // Any other cause is reported by the request that follows, if it persists.
             try (StatusProbe probe = new StatusProbe(targets().calls())) {
                 StatusReport unused = probe.ask(targets().resolve());
             }
         }
     }
 
-    /** Whether nodes may be asked without TLS if they do not speak it yet. */
+    /** Whether to fall back to plaintext for nodes that do not use TLS yet. */
     boolean isTlsOptional() {
         return targets().isTlsOptional();
     }

@@ -15,14 +15,18 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * The log of all commands but {@code server}: warnings and errors, on the standard error. It stands
- * in for Logback, whose configuration takes longer than most commands.
+ * The SLF4J provider for every command except {@code server}. It prints warnings and errors to
+ * standard error, and replaces Logback, which takes longer to configure than most commands take to
+ * run.
  */
 public final class CommandLog implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final MDCAdapter context = new NOPMDCAdapter();
 
-    /** Has no effect once a logger exists, or if the user has configured Logback. */
+    /**
+     * Selects this provider. Has no effect once a logger exists, or if the user has configured
+     * Logback.
+     */
     static void install() {
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("slf4j.provider", CommandLog.class.getName());
@@ -32,7 +36,7 @@ public final class CommandLog implements SLF4JServiceProvider {
 
     @Override
     public ILoggerFactory getLoggerFactory() {
-        return Lines::new;
+        return StandardErrorLogger::new;
     }
 
     @Override
@@ -53,8 +57,8 @@ public final class CommandLog implements SLF4JServiceProvider {
     @Override
     public void initialize() {}
 
-    private static final class Lines extends LegacyAbstractLogger {
-        Lines(String name) {
+    private static final class StandardErrorLogger extends LegacyAbstractLogger {
+        StandardErrorLogger(String name) {
             this.name = name;
         }
 
@@ -73,7 +77,9 @@ public final class CommandLog implements SLF4JServiceProvider {
             return false;
         }
 
-        /** The commands report by themselves what the client and the engine warn of. */
+        /**
+         * Suppresses client and engine warnings about problems that the commands report themselves.
+         */
         @Override
         public boolean isWarnEnabled() {
             return name.equals("io.raftlock.client.internal.link.CredentialsCheck")

@@ -20,7 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Deletes latches, resized numbers of permits and reservations, page by page. */
+/** Deletes latches, reservations and the permit counts of resized semaphores, page by page. */
 @Command(
         name = "delete",
         description = {
@@ -65,14 +65,14 @@ final class DeleteCommand extends LeaderCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        String start = start();
-        fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
+        String searchPrefix = searchPrefix();
+        requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
-        // Without a list, the cluster can say that the caller lacks the right.
+        // Skip the listing if possible, so that the cluster can report a missing right.
         long count =
                 name != null && isForced && kind.isAny()
                         ? delete(leader, secret, List.of(new LockName(name)))
-                        : deleteListed(leader, secret, start);
+                        : deleteListed(leader, secret, searchPrefix);
         if (!isForced) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -86,7 +86,7 @@ final class DeleteCommand extends LeaderCommand {
         return ExitCode.OK;
     }
 
-    private long deleteListed(LeaderCalls leader, String secret, String start)
+    private long deleteListed(LeaderCalls leader, String secret, String searchPrefix)
             throws InterruptedException {
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long count = 0;
@@ -95,10 +95,13 @@ final class DeleteCommand extends LeaderCommand {
             Response.Stored page =
                     leader.ask(
                             new Request.ListStored(
-                                    secret, start, cursor, ProtocolLimits.MAX_NAMES_PER_DELETE),
+                                    secret,
+                                    searchPrefix,
+                                    cursor,
+                                    ProtocolLimits.MAX_NAMES_PER_DELETE),
                             Response.Stored.class);
             count += delete(leader, secret, selected(page, progress));
-            // A name comes before all others that begin with it.
+            // An exact name sorts before all longer names with that prefix, so one page is enough.
             cursor = name == null ? page.cursor() : "";
             if (isForced && !cursor.isEmpty()) {
                 progress.show("deleted " + entries(count) + " so far");
@@ -116,19 +119,22 @@ final class DeleteCommand extends LeaderCommand {
                 : names.size();
     }
 
-    private String start() {
+    private String searchPrefix() {
         if (name != null && prefix == null) {
             return name;
         }
         if (name == null && prefix != null) {
-            return fitting("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
+            return requireMaxBytes("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
         }
         throw new CommandException(
                 ExitCode.CANNOT_START,
                 "specify what to delete, with either NAME or --prefix PREFIX");
     }
 
-    /** The cluster deletes all entries of a name, so one that also has another kind is kept. */
+    /**
+     * Returns the names to delete. The cluster deletes all entries with a name, so a name that also
+     * has an entry of another kind is skipped.
+     */
     private List<LockName> selected(Response.Stored page, ProgressLines progress) {
         Set<LockName> names = new LinkedHashSet<>();
         for (StoredSummary entry : kind.select(page.entries())) {
@@ -138,7 +144,7 @@ final class DeleteCommand extends LeaderCommand {
         }
         for (StoredSummary entry : page.entries()) {
             if (!kind.includes(entry) && names.remove(entry.name())) {
-                progress.last(
+                progress.showNow(
                         "skipped %s, which is also a %s: delete it without --kind"
                                 .formatted(
                                         LockText.name(entry.name()),

@@ -44,7 +44,8 @@ final class EndSessionCommand extends LeaderCommand {
                         new Request.EndSession(
                                 cluster.adminSecret(),
                                 session,
-                                fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES)));
+                                requireMaxBytes(
+                                        "--reason", reason, ProtocolLimits.MAX_METADATA_BYTES)));
         ObjectNode json = JsonText.object().put("session", session.toString());
         if (LeaderCalls.isRefused(answer, ErrorCode.SESSION_EXPIRED)) {
             output.print(

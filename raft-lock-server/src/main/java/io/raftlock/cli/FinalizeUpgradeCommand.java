@@ -6,7 +6,7 @@ import io.raftlock.server.ExitCode;
 
 import picocli.CommandLine.Command;
 
-/** Raises a log format that is held. */
+/** Raises the log format after an upgrade with {@code hold-format}. */
 @Command(
         name = "finalize-upgrade",
         description = {

@@ -33,7 +33,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** What the commands have in common that found a new cluster in the place of a lost one. */
+/**
+ * Options and steps shared by {@code restore} and {@code recover}, which create a new cluster to
+ * replace a lost one.
+ */
 final class FoundingOptions {
     private static final Duration MAX_GRACE = Duration.ofDays(30);
 
@@ -69,7 +72,7 @@ final class FoundingOptions {
                     "How long the new cluster grants nothing, such as 10m. Choose the longest session TTL or detached hold that your applications use. It cannot be shorter than the default, which covers the TTLs in the copy.")
     private @Nullable Duration grace;
 
-    /** What is left of the lost cluster, and when that was saved. */
+    /** The surviving state of the lost cluster, and the time at which it was saved. */
     record Copy(Snapshot state, long highestToken, Instant saved) {}
 
     FoundingOptions(Map<String, String> environment) {
@@ -83,14 +86,16 @@ final class FoundingOptions {
                     "--above: found %d, expected a token from 0 to %d"
                             .formatted(above, FirstState.MAX_BASE));
         }
-        String named = environment.getOrDefault("RAFT_LOCK_CONFIG", "");
-        return ConfigLoader.of(file != null || named.isBlank() ? file : Path.of(named)).node();
+        String configVariable = environment.getOrDefault("RAFT_LOCK_CONFIG", "");
+        return ConfigLoader.of(
+                        file != null || configVariable.isBlank() ? file : Path.of(configVariable))
+                .node();
     }
 
     /**
-     * Asks the other members, and warns of those that do not answer.
+     * Probes the other members, and warns about those that do not respond.
      *
-     * @throws CommandException if one runs: a new cluster beside it would grant the same locks
+     * @throws CommandException if one is running, because both clusters would grant the same locks
      */
     void requireNoneRunning(NodeConfig config, Output output) throws NodeStartException {
         Census census = GroupSetup.census(config);
@@ -99,7 +104,7 @@ final class FoundingOptions {
     }
 
     /**
-     * Asks the members that a backup names at addresses that the configuration lacks.
+     * Probes the backup's members whose addresses are not in the configuration.
      *
      * @throws CommandException if one is running
      */
@@ -168,40 +173,43 @@ final class FoundingOptions {
         }
     }
 
-    /** Returns the grace period of the new cluster. */
+    /** Returns the restore grace period of the new cluster. */
     long graceMillis(Founder founder, Copy copy) throws NodeStartException {
-        Duration least = Duration.ofMillis(founder.graceMillis(copy.state()));
-        if (grace != null && (grace.compareTo(least) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
+        Duration minimum = Duration.ofMillis(founder.graceMillis(copy.state()));
+        if (grace != null && (grace.compareTo(minimum) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--grace: found %s, expected at least %s, which earlier leases may last, and at most %s"
                             .formatted(
                                     DurationText.format(grace),
-                                    DurationText.format(least),
+                                    DurationText.format(minimum),
                                     DurationText.format(MAX_GRACE)));
         }
         long keyMillis = copy.state().keyLimits().longestMillis();
-        if (grace == null && keyMillis > least.toMillis()) {
+        if (grace == null && keyMillis > minimum.toMillis()) {
             String longest = DurationText.format(Duration.ofSeconds((keyMillis + 999) / 1_000));
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     ("Redis keys of this cluster have had expiries of up to %s, longer than the"
                                     + " default grace period: give --grace %s to wait for all their"
                                     + " holders, or at least --grace %s if you have stopped them")
-                            .formatted(longest, longest, DurationText.format(least)));
+                            .formatted(longest, longest, DurationText.format(minimum)));
         }
-        return (grace == null ? least : grace).toMillis();
+        return (grace == null ? minimum : grace).toMillis();
     }
 
-    /** Lists what the new cluster gets from the copy, and which holders it does not wait for. */
-    static void list(Copy copy, long graceMillis, Output output) {
+    /**
+     * Prints what the new cluster inherits from the copy, and which holders the restore grace
+     * period does not cover.
+     */
+    static void printContents(Copy copy, long graceMillis, Output output) {
         RestoredContents contents = new RestoredContents(copy.state());
         contents.lines().forEach(output.prose()::println);
         output.prose().println(contents.notCoveredBy(graceMillis));
         output.prose().flush();
     }
 
-    /** Returns what tokens start above. */
+    /** Returns the value above which the new cluster's tokens start. */
     long epochBase(Copy copy) throws BackupException {
         return FirstState.epochBase(
                 copy.saved(),
@@ -211,9 +219,10 @@ final class FoundingOptions {
     }
 
     /**
-     * Whether nothing is left to do, as an earlier attempt that was interrupted is finished now.
+     * Returns true, and tells the user, if an interrupted earlier attempt has now been completed,
+     * which leaves nothing to do.
      */
-    static boolean isFinished(ServerConfig config, Founder founder, Output output) {
+    static boolean reportIfResumed(ServerConfig config, Founder founder, Output output) {
         if (founder.wasInterrupted()) {
             output.prose()
                     .printf(
@@ -225,8 +234,8 @@ final class FoundingOptions {
         return founder.wasInterrupted();
     }
 
-    /** Writes the new data directory, and says what to do next. */
-    static void found(
+    /** Writes the new data directory, and prints the next steps. */
+    static void createCluster(
             ServerConfig config,
             Founder founder,
             Copy copy,
@@ -251,7 +260,7 @@ final class FoundingOptions {
                     "Do not repeat this command on %s: start them with empty data directories, and they will be added.%n",
                     others);
         }
-        noteRootAsOwner(config.dataDir(), out);
+        warnIfOwnedByRoot(config.dataDir(), out);
         output.printIfJson(
                 json(config, "founded")
                         .put("oldDataDir", kept.map(Path::toString).orElse(null))
@@ -259,8 +268,10 @@ final class FoundingOptions {
                         .put("graceMillis", graceMillis));
     }
 
-    /** Root keeps the data if nothing shows which user the node runs as. */
-    private static void noteRootAsOwner(Path dataDir, PrintWriter out) {
+    /**
+     * Prints a note if root owns the data, which happens when the node's user cannot be inferred.
+     */
+    private static void warnIfOwnedByRoot(Path dataDir, PrintWriter out) {
         try {
             if (Files.getOwner(dataDir.resolve("identity")).getName().equals("root")) {
                 out.printf(

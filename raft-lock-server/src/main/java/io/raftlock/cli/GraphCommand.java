@@ -38,7 +38,7 @@ final class GraphCommand extends LeaderCommand {
         Request request =
                 new Request.DescribeWaits(
                         cluster.adminSecretIfAny(),
-                        fitting("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES));
+                        requireMaxBytes("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES));
         Response.Waits waits = leader.ask(request, Response.Waits.class);
         WaitGraph graph = new WaitGraph(waits.locks());
         output.print(LockJson.graph(waits), isDot ? graph.dot() : graph.text());

@@ -109,20 +109,22 @@ final class HistoryCommand extends LeaderCommand {
                 untilMillis == 0 || untilMillis >= sinceMillis,
                 "--until (%s) is before --since (%s): swap them, or give dates"
                         .formatted(times.format(untilMillis), times.format(sinceMillis)));
-        String start = prefix == null ? "" : prefix;
+        String namePrefix = prefix == null ? "" : prefix;
         return new HistoryQuery(
-                name == null ? fitting("--prefix", start, ProtocolLimits.MAX_NAME_BYTES) : name,
+                name == null
+                        ? requireMaxBytes("--prefix", namePrefix, ProtocolLimits.MAX_NAME_BYTES)
+                        : name,
                 name == null,
                 sinceMillis,
                 untilMillis,
-                fitting("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
+                requireMaxBytes("--client", client, ProtocolLimits.MAX_METADATA_BYTES),
                 token == null ? 0 : token,
                 isLostOnly);
     }
 
-    private static void require(boolean condition, String otherwise) {
+    private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CommandException(ExitCode.CANNOT_START, otherwise);
+            throw new CommandException(ExitCode.CANNOT_START, message);
         }
     }
 

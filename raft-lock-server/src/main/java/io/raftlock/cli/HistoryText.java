@@ -10,7 +10,7 @@ import io.raftlock.server.history.LossLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Past holds as a table, oldest first, followed by what it does not cover. */
+/** Renders past holds as a table, oldest first, followed by notes on what is missing. */
 record HistoryText(HistoryQuery query, TimeText times) {
     private static final String ESTIMATE = "~";
 
@@ -42,7 +42,7 @@ record HistoryText(HistoryQuery query, TimeText times) {
     private List<String> table(Response.History history) {
         List<String> header =
                 List.of("LOCK", "TOKEN", "BEGAN", "ENDED", "HELD", "OUTCOME", "HOLDER");
-        // The name of a single lock would only repeat the command.
+        // Omit the LOCK column if the query names a single lock.
         int first = query.isPrefix() ? 0 : 1;
         TextTable table = new TextTable(header.subList(first, header.size()), List.of("HELD"));
         for (int at = history.holds().size() - 1; at >= 0; at--) {

@@ -50,12 +50,12 @@ final class HolderCommand implements Callable<Integer> {
             return cluster.isTlsOptional()
                     ? showWithoutTls()
                     : fail(unavailable, ExitCode.NO_LEADER);
-        } catch (LockRefusedException | IllegalArgumentException wrong) {
-            return fail(wrong, ExitCode.CANNOT_START);
+        } catch (LockRefusedException | IllegalArgumentException invalid) {
+            return fail(invalid, ExitCode.CANNOT_START);
         }
     }
 
-    /** Not all nodes speak TLS yet. */
+    /** Retries in plaintext, for a cluster in which some nodes do not use TLS yet. */
     private int showWithoutTls() throws InterruptedException {
         try {
             return show(cluster.plainClient());
@@ -98,7 +98,7 @@ final class HolderCommand implements Callable<Integer> {
             if (refused.code() != RefusalCode.INCOMPATIBLE) {
                 throw refused;
             }
-            // Nodes of an older version name the oldest holder alone.
+            // Older nodes report only the oldest holder.
             client.describe(name)
                     .map(HolderCommand::detailsOf)
                     .ifPresentOrElse(held -> print(held, out), () -> showFree(out));
@@ -120,7 +120,9 @@ final class HolderCommand implements Callable<Integer> {
         return new LockDetails(held.name(), 1, List.of(holder), 1, List.of(), held.waiters());
     }
 
-    /** A latch has no holder, but its name cannot be locked. */
+    /**
+     * Reports a name without holders as free, unless it is a latch, whose name cannot be locked.
+     */
     private void showUnheld(PrintWriter out) throws InterruptedException {
         try (LeaderCalls leader = cluster.leader()) {
             // No admin-secret is needed: the client was allowed to inspect this name without it.
@@ -166,7 +168,7 @@ final class HolderCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns all holders, and then all that wait, in the order of the queue. */
+    /** Returns a table of the holders, followed by the waiters in queue order. */
     private static TextTable table(LockDetails lock) {
         TextTable table =
                 new TextTable(
@@ -177,13 +179,13 @@ final class HolderCommand implements Callable<Integer> {
         return table;
     }
 
-    private static List<String> row(String state, LockUser user, int all) {
+    private static List<String> row(String state, LockUser user, int totalPermits) {
         return List.of(
                 state,
                 PrintableText.quoted(user.clientName()),
                 PrintableText.quoted(user.clientHost()),
                 String.valueOf(user.clientPid()),
-                user.permits() == all ? "all" : String.valueOf(user.permits()),
+                user.permits() == totalPermits ? "all" : String.valueOf(user.permits()),
                 PrintableText.quoted(user.metadata()));
     }
 

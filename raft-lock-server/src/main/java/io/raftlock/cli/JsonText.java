@@ -14,7 +14,10 @@ import java.io.UncheckedIOException;
 final class JsonText {
     private JsonText() {}
 
-    /** Loaded only when JSON is printed: that takes a good part of the time of a command. */
+    /**
+     * Defers loading the writer until JSON is printed, because that takes a large share of a
+     * command's run time.
+     */
     private static final class Lazy {
         static final ObjectWriter WRITER =
                 new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);

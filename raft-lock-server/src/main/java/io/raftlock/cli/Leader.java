@@ -1,9 +1,9 @@
 package io.raftlock.cli;
 
 /**
- * The leader, by what nodes have answered.
+ * The leader, as reported by the nodes.
  *
- * @param source id of the node that named it: the leader itself, or a follower
+ * @param source the id of the node that reported it: the leader itself, or a follower
  */
 record Leader(String id, long term, String source) {
     boolean isNamedByFollower() {

@@ -23,50 +23,52 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Sends requests to the leader, which any node names. For use by one thread. */
+/** Sends requests to the leader, following redirects from other nodes. For use by one thread. */
 final class LeaderCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
 
-    /** Longer than an election and the search for a node that a change needs. */
-    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
+    /** Longer than an election plus the search for a node that a membership change needs. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OTHERS_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
     private final List<HostPort> nodes;
-    private final Duration limit;
-    private final Set<HostPort> silent = new HashSet<>();
+    private final Duration searchTimeout;
+    private final Set<HostPort> unresponsive = new HashSet<>();
 
-    /** Where the last request was served. */
+    /** The node that served the last request. */
     private @Nullable HostPort leader;
 
     private boolean areCredentialsChecked;
 
     /**
-     * @param nodes client addresses of some nodes of the cluster
+     * Creates an instance with the default search timeout.
+     *
+     * @param nodes the client addresses of some of the nodes
      */
     LeaderCalls(NodeCalls calls, Collection<HostPort> nodes) {
-        this(calls, nodes, SEARCH_LIMIT);
+        this(calls, nodes, SEARCH_TIMEOUT);
     }
 
-    /** For tests. */
-    LeaderCalls(NodeCalls calls, Collection<HostPort> nodes, Duration limit) {
+    /** Creates an instance with a custom search timeout, for tests. */
+    LeaderCalls(NodeCalls calls, Collection<HostPort> nodes, Duration searchTimeout) {
         this.calls = calls;
         this.nodes = List.copyOf(nodes);
-        this.limit = limit;
+        this.searchTimeout = searchTimeout;
     }
 
     /**
-     * Returns the leader's answer. While no node leads or answers, the request is sent again, so it
-     * must be one that can be repeated.
+     * Returns the leader's response. The request is retried until a leader responds, so it must be
+     * safe to repeat.
      *
-     * @throws CommandException if that goes on for 15 s
+     * @throws CommandException if no leader responds within the search timeout, 15 s by default
      */
     Response ask(Request request) throws InterruptedException {
         LeaderSearch search = new LeaderSearch(nodes, leader);
         long startNanos = System.nanoTime();
-        while (System.nanoTime() - startNanos < limit.toNanos()) {
+        while (System.nanoTime() - startNanos < searchTimeout.toNanos()) {
             HostPort node = search.next();
             long sentNanos = System.nanoTime();
             try {
@@ -94,10 +96,11 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Asks the node that served the last request, once, for what a command can do without. Returns
-     * empty if it does not answer so, as one of an older version.
+     * Sends a best-effort request, without retries, to the node that served the last request.
+     * Returns empty if the expected response does not arrive, for example because the node is too
+     * old.
      */
-    <T extends Response> Optional<T> askForMore(Request request, Class<T> expected) {
+    <T extends Response> Optional<T> askOptional(Request request, Class<T> expected) {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
@@ -109,12 +112,15 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Asks the nodes at these addresses at once, for what a command can do without. Returns the
-     * responses that arrive in time. A node that fails is not asked again.
+     * Sends a best-effort request to these nodes in parallel. Returns the responses that arrive in
+     * time. A node that fails is not asked again.
      */
     List<Response> askOthers(List<String> addresses, Request request) {
         List<HostPort> others =
-                addresses.stream().map(HostPort::parse).filter(not(silent::contains)).toList();
+                addresses.stream()
+                        .map(HostPort::parse)
+                        .filter(not(unresponsive::contains))
+                        .toList();
         List<CompletableFuture<Response>> pending =
                 others.stream().map(node -> calls.send(node, request, OTHERS_TIMEOUT)).toList();
         List<Response> responses = new ArrayList<>();
@@ -123,7 +129,7 @@ final class LeaderCalls implements AutoCloseable {
                 responses.add(pending.get(at).join());
             } catch (CompletionException failure) {
                 LOG.debug("{} does not answer", others.get(at), failure);
-                silent.add(others.get(at));
+                unresponsive.add(others.get(at));
             }
         }
         return responses;
@@ -144,9 +150,9 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Returns the leader's answer, which has to be of that type.
+     * Like {@link #ask(Request)}, but requires a response of the given type.
      *
-     * @throws CommandException also if the leader refuses
+     * @throws CommandException if no leader responds, or it refuses or returns another type
      */
     <T extends Response> T ask(Request request, Class<T> expected) throws InterruptedException {
         return expect(ask(request), expected);
@@ -163,7 +169,7 @@ final class LeaderCalls implements AutoCloseable {
                         : "unexpected response " + answer.kind());
     }
 
-    /** Closes the calls that it was given. */
+    /** Closes the underlying {@link NodeCalls}. */
     @Override
     public void close() {
         calls.close();

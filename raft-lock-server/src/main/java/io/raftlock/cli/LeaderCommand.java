@@ -13,7 +13,7 @@ abstract class LeaderCommand implements Callable<Integer> {
 
     @Mixin Output output = new Output();
 
-    /** Returns the exit code. */
+    /** Runs the command, and returns its exit code. */
     abstract int run(LeaderCalls leader) throws InterruptedException;
 
     @Override
@@ -23,8 +23,10 @@ abstract class LeaderCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the text of an option, if a request has room for it. */
-    static String fitting(String option, String text, int maxBytes) {
+    /**
+     * Returns an option's value after checking that its UTF-8 encoding fits in {@code maxBytes}.
+     */
+    static String requireMaxBytes(String option, String text, int maxBytes) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > maxBytes) {
             throw new CommandException(

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Decides where and when to ask next for the leader. If its own address is unreachable, the given
- * addresses are asked in quick succession, as one may be a load balancer's. For use by one thread.
+ * Chooses which node to try next in a search for the leader, and when. If the leader's advertised
+ * address is unreachable, the configured addresses are tried in quick succession, because one may
+ * be a load balancer. For use by one thread.
  */
 final class LeaderSearch {
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -24,23 +25,27 @@ final class LeaderSearch {
     private static final int MAX_SHORT_PAUSES = 100;
     private static final String BUSY = "is busy";
 
-    /** An address is avoided this many times as long as it took to fail. */
-    private static final int AVOIDANCE = 3;
+    /** The backoff for a failed address, as a multiple of the time that the attempt took. */
+    private static final int BACKOFF_FACTOR = 3;
 
     private final List<HostPort> nodes;
     private final Deque<HostPort> next = new ArrayDeque<>();
-    private final Map<HostPort, String> obstacles = new LinkedHashMap<>();
+    private final Map<HostPort, String> failureReasons = new LinkedHashMap<>();
 
     /** The addresses that did not answer, with the time at which to try each again. */
     private final Map<HostPort, Long> retryNanos = new HashMap<>();
 
-    /** The leader that was named last, if it is not among the given nodes. */
-    private @Nullable HostPort named;
+    /**
+     * The target of the latest redirect, or null if there is none or it is a configured address.
+     */
+    private @Nullable HostPort unlistedLeader;
 
     private int shortPauses;
 
     /**
-     * @param first where to begin, or null for the first of the nodes
+     * Creates a search.
+     *
+     * @param first the node to try first, or null for the first in the list
      */
     LeaderSearch(List<HostPort> nodes, @Nullable HostPort first) {
         this.nodes = nodes;
@@ -57,9 +62,9 @@ final class LeaderSearch {
     }
 
     /**
-     * The node does not lead.
+     * Records that the node is not the leader.
      *
-     * @param leaderAddress empty if it knows no leader
+     * @param leaderAddress the redirect target, or empty if the node knows no leader
      */
     void notLeader(HostPort node, String leaderAddress) {
         notServed(node, leaderAddress.isEmpty() ? "knows of no leader" : "is not the leader");
@@ -67,42 +72,42 @@ final class LeaderSearch {
             return;
         }
         HostPort leader = HostPort.parse(leaderAddress);
-        named = nodes.contains(leader) ? null : leader;
+        unlistedLeader = nodes.contains(leader) ? null : leader;
         Long retry = retryNanos.get(leader);
         if (retry == null || System.nanoTime() - retry >= 0) {
             next.addFirst(leader);
         }
     }
 
-    /** The node answers, but does not serve the request. */
+    /** Records that the node responded but did not serve the request. */
     void notServed(HostPort node, String why) {
-        obstacles.put(node, why);
+        failureReasons.put(node, why);
         retryNanos.remove(node);
-        named = null;
+        unlistedLeader = null;
     }
 
     void busy(HostPort node, String why) {
         notServed(node, BUSY + " (" + why + ")");
     }
 
-    /** The node has not answered a request that was sent at that time. */
+    /** Records that the node did not respond to a request sent at {@code sentNanos}. */
     void failed(HostPort node, String why, long sentNanos) {
-        obstacles.put(node, why);
+        failureReasons.put(node, why);
         long now = System.nanoTime();
-        retryNanos.put(node, now + Math.max(PAUSE.toNanos(), AVOIDANCE * (now - sentNanos)));
+        retryNanos.put(node, now + Math.max(PAUSE.toNanos(), BACKOFF_FACTOR * (now - sentNanos)));
     }
 
     /** Returns a node that requires TLS, if all were asked and none has answered. */
     Optional<HostPort> requiringTls() {
         return retryNanos.keySet().containsAll(nodes)
                 ? nodes.stream()
-                        .filter(node -> TlsRequired.REASON.equals(obstacles.get(node)))
+                        .filter(node -> TlsRequired.REASON.equals(failureReasons.get(node)))
                         .findFirst()
                 : Optional.empty();
     }
 
     Duration nextPause() {
-        if (named != null && shortPauses < MAX_SHORT_PAUSES) {
+        if (unlistedLeader != null && shortPauses < MAX_SHORT_PAUSES) {
             shortPauses++;
             return SHORT_PAUSE;
         }
@@ -111,24 +116,24 @@ final class LeaderSearch {
 
     /** Explains why the leader was not found. */
     String failure() {
-        return obstacles.entrySet().stream()
+        return failureReasons.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
                 .collect(Collectors.joining(", ", problem(), ""));
     }
 
     private String problem() {
-        if (obstacles.containsValue(NodeCalls.TOO_OLD)) {
+        if (failureReasons.containsValue(NodeCalls.TOO_OLD)) {
             return "a node is too old for this command, so upgrade all nodes first: ";
         }
-        if (named != null && retryNanos.containsKey(named)) {
+        if (unlistedLeader != null && retryNanos.containsKey(unlistedLeader)) {
             return ("the leader at %s is unreachable, so make that address reachable or, behind"
                             + " a load balancer, turn off session affinity: ")
-                    .formatted(named);
+                    .formatted(unlistedLeader);
         }
-        if (obstacles.values().stream().anyMatch(why -> why.startsWith(BUSY))) {
+        if (failureReasons.values().stream().anyMatch(why -> why.startsWith(BUSY))) {
             return "the cluster is busy, so try again later: ";
         }
-        return retryNanos.keySet().containsAll(obstacles.keySet())
+        return retryNanos.keySet().containsAll(failureReasons.keySet())
                 ? "no node answers, so start them or correct the addresses or TLS options: "
                 : "there is no leader, so check that a majority of the members is running: ";
     }

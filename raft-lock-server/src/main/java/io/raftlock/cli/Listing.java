@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** Prints a list page by page, so that its length takes no memory. */
+/** Prints a list page by page, so that memory use does not grow with its length. */
 final class Listing {
     private static final int PAGE_SIZE = 1_000;
-    private static final Duration QUIET_TIME = Duration.ofSeconds(2);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Option(
             names = "--limit",
@@ -23,9 +23,9 @@ final class Listing {
     private long limit = Long.MAX_VALUE;
 
     /**
-     * Some items, and how each is shown.
+     * A page of items, with the functions that render them.
      *
-     * @param cursor for the next page, or empty after the last
+     * @param cursor the cursor for the next page, or empty on the last page
      */
     record Page<T>(
             List<T> items,
@@ -33,27 +33,27 @@ final class Listing {
             Function<T, ObjectNode> json,
             Function<T, List<String>> row) {}
 
-    /** Asks for pages. */
+    /** Fetches pages. */
     interface Source<T> {
-        Page<T> after(String cursor, int most) throws InterruptedException;
+        Page<T> after(String cursor, int pageSize) throws InterruptedException;
     }
 
     /**
      * Prints the items, and returns the exit code. JSON has the form of one page of the HTTP API,
      * with an item on each line.
      *
-     * @param what the items are, in the plural
+     * @param noun the plural noun for the items, such as "locks"
      */
-    <T> int print(String what, TextTable table, Source<T> source, Output output)
+    <T> int print(String noun, TextTable table, Source<T> source, Output output)
             throws InterruptedException {
         if (limit < 1) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--limit: found %d, expected at least 1".formatted(limit));
         }
-        ProgressLines progress = new ProgressLines(output.err(), QUIET_TIME);
+        ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();
-        String opening = "{\"" + what + "\":[";
+        String opening = "{\"" + noun + "\":[";
         PrintWriter out = output.out();
         String cursor = "";
         long count = 0;
@@ -76,8 +76,8 @@ final class Listing {
                 return ExitCode.OUTPUT_CLOSED;
             }
 
-            if (!cursor.isEmpty() && System.nanoTime() - startNanos > QUIET_TIME.toNanos()) {
-                progress.show(count + " " + what + " so far");
+            if (!cursor.isEmpty() && System.nanoTime() - startNanos > PROGRESS_INTERVAL.toNanos()) {
+                progress.show(count + " " + noun + " so far");
             }
         } while (!cursor.isEmpty() && count < limit);
         if (output.isJson()) {
@@ -85,9 +85,9 @@ final class Listing {
                     cursor.isEmpty() ? "null" : JsonText.line(JsonText.object().textNode(cursor));
             out.println((count == 0 ? opening : "\n") + "],\"cursor\":" + next + "}");
         } else if (count == 0) {
-            out.println("no " + what);
+            out.println("no " + noun);
         } else if (!cursor.isEmpty()) {
-            progress.last("stopped at --limit; there may be more " + what);
+            progress.showNow("stopped at --limit; there may be more " + noun);
         }
         return ExitCode.OK;
     }

@@ -12,8 +12,8 @@ final class LockNameConverter implements ITypeConverter<String> {
         try {
             LockName unused = new LockName(Arguments.name(text));
             return text;
-        } catch (IllegalArgumentException wrong) {
-            throw new TypeConversionException(wrong.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new TypeConversionException(invalid.getMessage());
         }
     }
 }

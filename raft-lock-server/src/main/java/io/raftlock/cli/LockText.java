@@ -8,7 +8,7 @@ import io.raftlock.server.config.PrintableText;
 
 import java.time.Duration;
 
-/** Words for those who hold locks or wait for them. What clients have chosen is quoted. */
+/** Formats lock names, holders and waiters for display. Client-supplied text is quoted. */
 final class LockText {
     static final String NONE = "-";
 
@@ -53,7 +53,7 @@ final class LockText {
         return holder.untilMillis() == 0 ? NONE : time(holder.untilMillis() - clockMillis);
     }
 
-    /** Returns a time in its two largest units. */
+    /** Formats a duration in its two largest units. */
     static String time(long millis) {
         Duration time = Duration.ofMillis(Math.max(0, millis));
         if (time.toDays() > 0) {

@@ -18,33 +18,34 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One lock as the leader sees it at that time of the cluster clock.
+ * The leader's view of one lock at cluster time {@code clockMillis}.
  *
- * @param stored what is stored under its name, if that was asked for and nobody uses the lock
+ * @param stored the entries stored under the lock's name; empty unless they were requested and the
+ *     lock is free
  */
 record LockView(LockSummary lock, long clockMillis, ObjectNode json, List<StoredSummary> stored) {
-    /** Like {@link #ask}, but tells a latch or a resized semaphore from a name that is unused. */
+    /** Like {@link #ask}, but distinguishes a latch or a resized semaphore from an unused name. */
     static LockView askWithStored(LeaderCalls leader, String secret, String text)
             throws InterruptedException {
         LockView view = ask(leader, secret, text);
         if (!view.isFree()) {
             return view;
         }
-        // The list is sorted by name, so the entries of this very name come first.
+        // The list is sorted by name, so exact matches come first.
         Request first =
                 new Request.ListStored(secret, text, "", StoredSummary.Kind.values().length);
-        return leader.askForMore(first, Response.Stored.class).map(view::with).orElse(view);
+        return leader.askOptional(first, Response.Stored.class).map(view::with).orElse(view);
     }
 
     private LockView with(Response.Stored page) {
-        List<StoredSummary> own =
+        List<StoredSummary> matching =
                 page.entries().stream().filter(entry -> entry.name().equals(lock.name())).toList();
-        ObjectNode more = json.deepCopy();
-        own.forEach(
+        ObjectNode extended = json.deepCopy();
+        matching.forEach(
                 entry ->
-                        more.withArrayProperty("stored")
+                        extended.withArrayProperty("stored")
                                 .add(StoredJson.entry(entry, page.clockMillis())));
-        return new LockView(lock, clockMillis, more, own);
+        return new LockView(lock, clockMillis, extended, matching);
     }
 
     static LockView ask(LeaderCalls leader, String secret, String text)

@@ -35,7 +35,7 @@ final class LocksCommand extends LeaderCommand {
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
         String secret = cluster.adminSecretIfAny();
-        String start = fitting("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES);
+        String checkedPrefix = requireMaxBytes("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES);
         TextTable table =
                 new TextTable(
                         List.of("LOCK", "STATE", "TOKEN", "HELD", "LEFT", "WAITERS", "HOLDER"),
@@ -43,7 +43,10 @@ final class LocksCommand extends LeaderCommand {
         return listing.print(
                 "locks",
                 table,
-                (cursor, most) -> page(leader, new Request.ListLocks(secret, start, cursor, most)),
+                (cursor, pageSize) ->
+                        page(
+                                leader,
+                                new Request.ListLocks(secret, checkedPrefix, cursor, pageSize)),
                 output);
     }
 

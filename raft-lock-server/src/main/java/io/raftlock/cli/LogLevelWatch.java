@@ -20,11 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Follows {@code log-level} in the configuration while a node runs, on a thread of its own. */
+/**
+ * Applies changes to {@code log-level} in the configuration file while the node runs. Polls on its
+ * own thread.
+ */
 final class LogLevelWatch {
     private static final long INTERVAL_SECONDS = 2;
 
-    /** More than a configuration may have. */
+    /** Larger than any valid configuration file. */
     private static final int MAX_COMPARED_BYTES = 2 << 20;
 
     private final @Nullable Path file;
@@ -32,7 +35,7 @@ final class LogLevelWatch {
     private final Logger node;
     private final Logger engine;
 
-    // As Logback's own configuration has them, which counts without the key.
+    // The levels from Logback's own configuration, which apply when log-level is not set.
     private final @Nullable Level nodeDefault;
     private final @Nullable Level engineDefault;
 
@@ -49,13 +52,13 @@ final class LogLevelWatch {
         engineDefault = engine.getLevel();
     }
 
-    /** Sets the level now, and whenever the file changes it until the process ends. */
-    static void start(@Nullable Path file, Optional<LogLevel> first) {
+    /** Applies the initial level, and watches the file for changes until the process exits. */
+    static void start(@Nullable Path file, Optional<LogLevel> initial) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers)) {
             return;
         }
         LogLevelWatch watch = new LogLevelWatch(file, loggers);
-        watch.apply(first);
+        watch.apply(initial);
         // A pipe can be read only once.
         if (file != null && Files.isRegularFile(file)) {
             Executors.newSingleThreadScheduledExecutor(LogLevelWatch::daemon)
@@ -70,7 +73,7 @@ final class LogLevelWatch {
         return thread;
     }
 
-    /** Reads the level again. A file that is wrong changes nothing, and is reported once. */
+    /** Reloads the level. An invalid file changes nothing, and is reported once. */
     void refresh() {
         if (isUnchanged()) {
             return;
@@ -78,8 +81,8 @@ final class LogLevelWatch {
         try {
             apply(ConfigLoader.of(file).logLevel());
             lastProblem = "";
-        } catch (ConfigException wrong) {
-            String problem = String.valueOf(wrong.getMessage());
+        } catch (ConfigException invalid) {
+            String problem = String.valueOf(invalid.getMessage());
             if (!problem.equals(lastProblem)) {
                 lastProblem = problem;
                 log.warn(
@@ -90,14 +93,17 @@ final class LogLevelWatch {
         }
     }
 
-    /** Parsing the file every time would keep the JIT compiler busy for many minutes. */
+    /**
+     * Whether the file has the same bytes as on the previous call. Parsing the file every time
+     * would keep the JIT compiler busy for many minutes.
+     */
     private boolean isUnchanged() {
         byte[] before = lastContent;
         try (InputStream in =
                 file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
             lastContent = in.readNBytes(MAX_COMPARED_BYTES);
         } catch (IOException unreadable) {
-            // The loader says why.
+            // The configuration loader reports the error.
             lastContent = null;
         }
         return lastContent != null && Arrays.equals(before, lastContent);
@@ -109,12 +115,15 @@ final class LogLevelWatch {
         }
         current = wanted;
         node.setLevel(wanted.map(level -> Level.valueOf(level.name())).orElse(nodeDefault));
-        engine.setLevel(wanted.map(LogLevelWatch::ofEngine).orElse(engineDefault));
+        engine.setLevel(wanted.map(LogLevelWatch::engineLevel).orElse(engineDefault));
         log.info("the log level is {}", wanted.map(LogLevel::toString).orElse("the default"));
     }
 
-    /** The engine reports each of its steps at INFO, and each message at DEBUG. */
-    private static Level ofEngine(LogLevel level) {
+    /**
+     * Returns the level for the Raft engine, which is verbose: it logs every step at INFO and every
+     * message at DEBUG.
+     */
+    private static Level engineLevel(LogLevel level) {
         return switch (level) {
             case ERROR -> Level.ERROR;
             case WARN, INFO -> Level.WARN;

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members by the log. Only the log counts: configurations can name others.
+ * The members according to the Raft log. The log is authoritative; configuration files may differ.
  *
- * @param ofLeader raft addresses of the members in the leader's log; empty if that is unknown
- * @param named by the cluster; empty if some of its nodes run an older version
+ * @param inLeaderLog the raft addresses of the members in the leader's log; empty if unknown
+ * @param replicated the replicated membership; empty if some nodes run an older version
  */
-record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<NamedMembers> named) {
+record LoggedMembers(
+        List<Answer> answers, List<String> inLeaderLog, Optional<ReplicatedMembers> replicated) {
 
     static LoggedMembers of(List<Answer> answers, Optional<Leader> leader) {
         return new LoggedMembers(
@@ -22,7 +23,7 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
                 leader.flatMap(known -> answerOf(known.id(), answers))
                         .map(LoggedMembers::membersInLogOf)
                         .orElse(List.of()),
-                NamedMembers.newest(answers));
+                ReplicatedMembers.newest(answers));
     }
 
     private static Optional<Answer> answerOf(String id, List<Answer> answers) {
@@ -36,22 +37,22 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
     }
 
     /**
-     * Whether the node is a member as the cluster names them, else by the leader's log, else by its
-     * own; empty if none of them is known.
+     * Whether the node is a member according to the first available source: the replicated
+     * membership, the leader's log, or its own log. Empty if none is available.
      */
     Optional<Boolean> includes(Answer node) {
-        if (named.isPresent()) {
-            return Optional.of(named.get().entryOf(node).isPresent());
+        if (replicated.isPresent()) {
+            return Optional.of(replicated.get().entryOf(node).isPresent());
         }
-        List<String> members = ofLeader.isEmpty() ? membersInLogOf(node) : ofLeader;
+        List<String> members = inLeaderLog.isEmpty() ? membersInLogOf(node) : inLeaderLog;
         return members.isEmpty() || node.raftAddress().isEmpty()
                 ? Optional.empty()
                 : Optional.of(members.contains(node.raftAddress()));
     }
 
-    /** Returns how far the node takes part; empty if the cluster does not say. */
+    /** Returns the node's membership state, or empty if the cluster does not report one. */
     Optional<MemberState> stateOf(Answer node) {
-        return named.flatMap(members -> members.entryOf(node)).map(Member::state);
+        return replicated.flatMap(members -> members.entryOf(node)).map(Member::state);
     }
 
     /** Returns the nodes that were asked but are not members. */
@@ -60,16 +61,16 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
     }
 
     /**
-     * Returns the raft addresses of members that cannot be asked, since nobody names their client
-     * addresses: neither the configuration nor the cluster.
+     * Returns the raft addresses of members that cannot be queried, because neither the
+     * configuration nor the cluster has their client addresses.
      */
     List<String> missing() {
-        if (named.isPresent()
+        if (replicated.isPresent()
                 || answers.stream().anyMatch(node -> node.endpoint().raftAddress().isEmpty())) {
             return List.of();
         }
         List<String> asked = answers.stream().map(Answer::raftAddress).toList();
-        return ofLeader.stream().filter(member -> !asked.contains(member)).toList();
+        return inLeaderLog.stream().filter(member -> !asked.contains(member)).toList();
     }
 
     /** Returns a line for each difference between the nodes that were asked and the members. */
@@ -88,7 +89,7 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
 
     private String difference(Answer node) {
         if (node instanceof Answer.Up up && up.isNotStarted()) {
-            boolean isKnown = named.filter(all -> all.ids().contains(node.name())).isPresent();
+            boolean isKnown = replicated.filter(all -> all.ids().contains(node.name())).isPresent();
             return "%s is waiting to be added: raft-lock members %s %s --raft %s --client %s"
                     .formatted(
                             node.label(),
@@ -97,11 +98,11 @@ record LoggedMembers(List<Answer> answers, List<String> ofLeader, Optional<Named
                             node.raftAddress(),
                             node.endpoint().address());
         }
-        if (named.isEmpty()) {
+        if (replicated.isEmpty()) {
             return "%s is not a member: the log has none at %s"
                     .formatted(node.label(), node.raftAddress());
         }
-        return named.get().ids().contains(node.name())
+        return replicated.get().ids().contains(node.name())
                 ? "%s is running at %s, but is a member at another address: restart it there"
                         .formatted(node.label(), node.raftAddress())
                 : "%s is running, but is not a member: stop it, unless it belongs to another cluster"

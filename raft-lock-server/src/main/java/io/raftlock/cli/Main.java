@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
-/** The program {@code raft-lock}. */
+/** The entry point of the {@code raft-lock} program. */
 @Command(
         name = "raft-lock",
         description = "A distributed lock service built on Raft, with fencing tokens.",
@@ -46,7 +46,7 @@ import java.util.stream.Collectors;
         versionProvider = Main.Version.class)
 public final class Main {
 
-    /** In the order of the help. */
+    /** The subcommands, in the order in which the help lists them. */
     private static final List<Class<?>> COMMANDS =
             List.of(
                     ServerCommand.class,
@@ -104,11 +104,12 @@ public final class Main {
         System.exit(output.exitCode(code));
     }
 
-    /** Spares a short-lived process the start of what only a node needs. */
+    /** Speeds up a short-lived command by skipping initialization that only a node needs. */
     static void setUpForCommand() {
         CommandLog.install();
         Properties properties = System.getProperties();
-        // For the ids of its channels Netty would search the network interfaces, and warn of none.
+        // To generate channel ids, Netty would scan the network interfaces, and warn if it found
+        // none.
         properties.putIfAbsent("io.netty.machineId", "00:00:00:00:00:00");
         properties.putIfAbsent("io.netty.processId", "0");
         properties.putIfAbsent("io.netty.allocator.type", "unpooled");
@@ -135,7 +136,7 @@ public final class Main {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    /** A name may contain a star, so this is not an error. */
+    /** Warns about an asterisk in a prefix. It is not an error, because names may contain one. */
     private static void warnOfWildcards(CommandLine command) {
         for (ArgSpec argument : command.getParseResult().matchedArgs()) {
             if (argument.paramLabel().equals("PREFIX")
@@ -150,7 +151,10 @@ public final class Main {
         }
     }
 
-    /** Returns only the command that is named, if that will do: each takes time to set up. */
+    /**
+     * Returns the subcommands to register: only the requested one if possible, because each adds to
+     * the startup time.
+     */
     private static List<Class<?>> commandsFor(String[] args) {
         for (Class<?> command : COMMANDS) {
             if (command != CompletionCommand.class
@@ -173,12 +177,16 @@ public final class Main {
         command.getSubcommands().values().forEach(Main::layOutHelp);
     }
 
-    /** The whole help would push the mistake off the screen. */
-    private static int reportUsage(ParameterException wrong, String[] args) {
-        CommandLine command = wrong.getCommandLine();
+    /**
+     * Reports a usage error. Avoids the full help where possible, since it would push the error off
+     * the screen.
+     */
+    private static int reportUsage(ParameterException invalid, String[] args) {
+        CommandLine command = invalid.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raft-lock: " + printable(wrong.getMessage()));
-        boolean hasSuggested = CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+        err.println("raft-lock: " + printable(invalid.getMessage()));
+        boolean hasSuggested =
+                CommandLine.UnmatchedArgumentException.printSuggestions(invalid, err);
         if (hasSuggested || command.getSubcommands().isEmpty()) {
             err.printf(
                     "See \"%s --help\" for options and examples.%n",
@@ -194,21 +202,21 @@ public final class Main {
             command.getErr().println("raft-lock: " + failure.getMessage());
             return ExitCode.CANNOT_START;
         }
-        if (failure instanceof CommandException cannot) {
-            command.getErr().println("raft-lock: " + printable(cannot.getMessage()));
-            return cannot.exitCode();
+        if (failure instanceof CommandException commandFailure) {
+            command.getErr().println("raft-lock: " + printable(commandFailure.getMessage()));
+            return commandFailure.exitCode();
         }
         command.getErr().println("raft-lock: internal error");
         failure.printStackTrace(command.getErr());
         return ExitCode.FATAL;
     }
 
-    /** A refusal may repeat names that clients have chosen. */
+    /** Makes a message safe to print. A refusal may contain client-supplied names. */
     private static String printable(@Nullable String message) {
         return String.valueOf(message).lines().map(OneLine::of).collect(Collectors.joining("\n"));
     }
 
-    /** Makes commands and their options. */
+    /** Creates commands and their options. */
     private record Factory(Map<String, String> environment) implements CommandLine.IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {

@@ -8,8 +8,8 @@ import io.raftlock.protocol.Response.Member;
 
 import java.util.List;
 
-/** Renders the members, for people and for programs. */
-record MemberList(NamedMembers members) {
+/** Renders the members as a table or as JSON. */
+record MemberList(ReplicatedMembers members) {
 
     List<String> table() {
         TextTable table = new TextTable(List.of("ID", "RAFT", "CLIENT", "STATE"), List.of());

@@ -7,28 +7,28 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Finds the members of a cluster through any of its nodes. */
-record MemberSearch(StatusProbe probe, Duration limit) {
+record MemberSearch(StatusProbe probe, Duration timeout) {
     /** Longer than an election. */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     MemberSearch(StatusProbe probe) {
-        this(probe, LIMIT);
+        this(probe, DEFAULT_TIMEOUT);
     }
 
     /**
-     * What was found.
+     * The result of a search.
      *
-     * @param named by the nodes of the report
+     * @param replicated the replicated membership, according to the nodes in the report
      */
-    record Found(StatusReport report, NamedMembers named) {}
+    record Found(StatusReport report, ReplicatedMembers replicated) {}
 
     /**
-     * Returns the members as soon as a node names them.
+     * Returns the members as soon as a node reports them.
      *
-     * @throws CommandException if none does so before the limit, or can, or if the nodes belong to
-     *     different clusters
+     * @throws CommandException if no node reports them before the timeout, a node is too old, or
+     *     the nodes belong to different clusters
      */
     Found find(List<Endpoint> endpoints) throws InterruptedException {
         long startNanos = System.nanoTime();
@@ -37,14 +37,14 @@ record MemberSearch(StatusProbe probe, Duration limit) {
             if (report.split().isPresent()) {
                 throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
             }
-            if (report.membership().named().isPresent()) {
-                return new Found(report, report.membership().named().get());
+            if (report.membership().replicated().isPresent()) {
+                return new Found(report, report.membership().replicated().get());
             }
-            boolean isOver = System.nanoTime() - startNanos >= limit.toNanos();
-            if (isOver || !(report.leader().isEmpty() || ofOlderVersion(report).isEmpty())) {
+            boolean hasTimedOut = System.nanoTime() - startNanos >= timeout.toNanos();
+            if (hasTimedOut || !(report.leader().isEmpty() || outdatedNodes(report).isEmpty())) {
                 throw failure(report);
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
@@ -52,9 +52,10 @@ record MemberSearch(StatusProbe probe, Duration limit) {
         if (report.up().isEmpty()) {
             return new CommandException(
                     ExitCode.NO_LEADER,
-                    "no node answers, so start them or correct the addresses" + silent(report));
+                    "no node answers, so start them or correct the addresses"
+                            + describeUnreachable(report));
         }
-        List<String> old = ofOlderVersion(report);
+        List<String> old = outdatedNodes(report);
         if (!old.isEmpty()) {
             return new CommandException(
                     ExitCode.CANNOT_START,
@@ -66,25 +67,25 @@ record MemberSearch(StatusProbe probe, Duration limit) {
             return new CommandException(
                     ExitCode.NO_LEADER,
                     "there is no leader, so check that a majority of the members is running"
-                            + silent(report));
+                            + describeUnreachable(report));
         }
         return new CommandException(
                 ExitCode.CANNOT_START,
                 "the members are fixed until all nodes run this version and reach each other, so"
                         + " start or upgrade the others"
-                        + silent(report));
+                        + describeUnreachable(report));
     }
 
-    /** Returns the nodes that answer, but do not know what members with all addresses are. */
-    private static List<String> ofOlderVersion(StatusReport report) {
+    /** Returns the nodes that respond but do not support replicated membership. */
+    private static List<String> outdatedNodes(StatusReport report) {
         return report.answers().stream()
                 .filter(node -> node instanceof Answer.Up up && up.membership().isEmpty())
                 .map(Answer::label)
                 .toList();
     }
 
-    /** Returns the end of a message: the nodes that do not answer, with the reasons. */
-    private static String silent(StatusReport report) {
+    /** Returns a message suffix that lists the unreachable nodes and the reasons. */
+    private static String describeUnreachable(StatusReport report) {
         String reasons =
                 report.answers().stream()
                         .filter(Answer.Down.class::isInstance)

@@ -26,7 +26,7 @@ import java.util.Objects;
 final class MembersCommand {
     private static final String ID = "Id of the member.";
 
-    /** Where a node is reached. */
+    /** Options for the addresses of a new member. */
     static final class Addresses {
         @Option(
                 names = "--raft",
@@ -49,7 +49,7 @@ final class MembersCommand {
         }
     }
 
-    /** The node that takes the place of a member. */
+    /** Options for the node that replaces a member. */
     static final class Successor {
         @Option(
                 names = "--by",
@@ -76,7 +76,8 @@ final class MembersCommand {
     int list(@Mixin Targets targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.calls())) {
-            NamedMembers members = new MemberSearch(probe).find(targets.resolve()).named();
+            ReplicatedMembers members =
+                    new MemberSearch(probe).find(targets.resolve()).replicated();
             MemberList list = new MemberList(members);
             output.print(list.json(), list.table());
         }
@@ -143,19 +144,20 @@ final class MembersCommand {
             @ArgGroup(exclusive = false, multiplicity = "1") NewAddresses addresses)
             throws InterruptedException {
         return options.run(
-                members -> new MembershipChange.Update(addresses.insteadOf(members.require(id))));
+                members -> new MembershipChange.Update(addresses.applyTo(members.require(id))));
     }
 
     /**
-     * Returns the member.
+     * Validates a member's id and addresses.
      *
-     * @throws ConfigException if its id is not valid, or nobody can connect to an address
+     * @throws ConfigException if the id is invalid, or an address is not one that others can
+     *     connect to
      */
     private static MemberAddresses checked(String id, HostPort raft, HostPort client) {
         return ServerConfig.Member.parse(id, raft.toString(), client.toString()).addresses();
     }
 
-    /** What changes about where a member is reached. */
+    /** Options that change one or both of a member's addresses. */
     static final class NewAddresses {
         @Option(
                 names = "--raft",
@@ -171,7 +173,7 @@ final class MembersCommand {
                 description = "New address at which clients reach it.")
         private @Nullable HostPort client;
 
-        private MemberAddresses insteadOf(MemberAddresses old) {
+        private MemberAddresses applyTo(MemberAddresses old) {
             return checked(
                     old.id(),
                     raft == null ? HostPort.parse(old.raft()) : raft,

@@ -8,12 +8,12 @@ final class NoAnswerException extends RuntimeException {
         super(why, cause);
     }
 
-    /** Returns the reason out of what a future failed with. */
+    /** Returns the message of a future's unwrapped failure. */
     static String why(Throwable failure) {
         return String.valueOf(cause(failure).getMessage());
     }
 
-    /** Returns what a future failed with, without the exception that wraps it. */
+    /** Returns a future's failure, unwrapping a {@link CompletionException}. */
     static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? failure.getCause()

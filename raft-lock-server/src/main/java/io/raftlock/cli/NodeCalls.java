@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Sends requests to nodes, each on a connection of its own: a node of an older version closes it at
- * a request that it does not know. Only inspections, which come in long series, and requests for
- * the leader use a connection again. For use by any thread.
+ * Sends requests to nodes. Each request normally gets its own connection, because an older node
+ * closes the connection on an unknown request. Only inspections, which come in long series, and
+ * requests to the leader reuse connections. Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
     static final String TOO_OLD = "runs an older version";
@@ -46,16 +46,18 @@ final class NodeCalls implements AutoCloseable {
     private final boolean hasCertificate;
     private final Map<HostPort, Connection> idle = new ConcurrentHashMap<>();
 
-    /** Asks as nobody in particular, and without TLS. */
+    /** Creates an instance that connects anonymously and without TLS. */
     NodeCalls() {
         this(null, null, false, false);
     }
 
     /**
-     * @param login null for nobody in particular
-     * @param tls null for connections without it
-     * @param isTlsOptional whether nodes that do not speak it are asked without
-     * @param hasCertificate whether the TLS client shows one
+     * Creates an instance with the given credentials and TLS settings.
+     *
+     * @param login null to connect without a login
+     * @param tls null to connect in plaintext
+     * @param isTlsOptional whether to fall back to plaintext for nodes without TLS
+     * @param hasCertificate whether the TLS client presents a certificate
      */
     NodeCalls(
             @Nullable Login login,
@@ -100,12 +102,12 @@ final class NodeCalls implements AutoCloseable {
     }
 
     private CompletableFuture<Response> send(
-            HostPort node, Request request, Duration timeout, boolean isKept) {
-        return send(node, request, timeout, isKept, tls)
+            HostPort node, Request request, Duration timeout, boolean reusesConnection) {
+        return send(node, request, timeout, reusesConnection, tls)
                 .exceptionallyCompose(
                         failure ->
                                 isTlsOptional && TlsFailure.isClosed(failure)
-                                        ? send(node, request, timeout, isKept, null)
+                                        ? send(node, request, timeout, reusesConnection, null)
                                         : CompletableFuture.failedFuture(failure))
                 .exceptionally(
                         failure -> {
@@ -117,23 +119,24 @@ final class NodeCalls implements AutoCloseable {
             HostPort node,
             Request request,
             Duration timeout,
-            boolean isKept,
-            @Nullable TlsClient with) {
-        Connection kept = isKept ? idle.remove(node) : null;
-        Connection connection = kept != null && kept.isOpen() ? kept : newConnection();
+            boolean reusesConnection,
+            @Nullable TlsClient tlsClient) {
+        Connection pooled = reusesConnection ? idle.remove(node) : null;
+        Connection connection = pooled != null && pooled.isOpen() ? pooled : newConnection();
         CompletableFuture<Response> answered =
-                connection == kept
+                connection == pooled
                         ? ask(connection, request)
                         : connection
                                 .open(
                                         bootstrap(node),
-                                        channel -> secure(channel, with, node, timeout))
-                                .thenCompose(greeting -> greeted(connection, greeting, request));
+                                        channel -> secure(channel, tlsClient, node, timeout))
+                                .thenCompose(
+                                        greeting -> askIfWelcomed(connection, greeting, request));
         return answered.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {
                             boolean isUsable =
-                                    isKept
+                                    reusesConnection
                                             && failure == null
                                             && !(answer instanceof Response.Refused)
                                             && !(answer instanceof Response.NotLeader)
@@ -158,21 +161,24 @@ final class NodeCalls implements AutoCloseable {
     }
 
     private static void secure(
-            Channel to, @Nullable TlsClient with, HostPort node, Duration limit) {
-        if (with != null) {
+            Channel channel,
+            @Nullable TlsClient tlsClient,
+            HostPort node,
+            Duration handshakeTimeout) {
+        if (tlsClient != null) {
             String host = node.unresolved().getHostString();
-            to.pipeline()
+            channel.pipeline()
                     .addLast(
-                            with.handler(
-                                    to.alloc(),
+                            tlsClient.handler(
+                                    channel.alloc(),
                                     host,
                                     node.port(),
                                     ImmediateExecutor.INSTANCE,
-                                    limit));
+                                    handshakeTimeout));
         }
     }
 
-    private static CompletableFuture<Response> greeted(
+    private static CompletableFuture<Response> askIfWelcomed(
             Connection connection, Response greeting, Request request) {
         if (greeting instanceof Response.Welcome) {
             return ask(connection, request);
@@ -194,7 +200,7 @@ final class NodeCalls implements AutoCloseable {
         return CompletableFuture.failedFuture(new IOException(why.strip()));
     }
 
-    /** Returns the reason that is given for a call which has timed out. */
+    /** Returns the failure message for a call that timed out. */
     static String timedOut(Duration timeout) {
         return "no answer within " + timeout.toMillis() + " ms";
     }

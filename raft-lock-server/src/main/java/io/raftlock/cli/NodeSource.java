@@ -20,7 +20,7 @@ sealed interface NodeSource {
 
     List<Endpoint> endpoints();
 
-    /** Client addresses, and nothing else. */
+    /** An explicit list of client addresses. */
     record Addresses(List<HostPort> addresses) implements NodeSource {
         @Override
         public List<Endpoint> endpoints() {
@@ -29,9 +29,9 @@ sealed interface NodeSource {
     }
 
     /**
-     * The configuration of a node, which also tells of TLS and the secret.
+     * A node's configuration, which also supplies the TLS settings and the admin secret.
      *
-     * @param file null if all of it is in variables
+     * @param file null if the configuration comes entirely from environment variables
      */
     record Configuration(@Nullable Path file) implements NodeSource {
         @Override
@@ -46,9 +46,9 @@ sealed interface NodeSource {
     }
 
     /**
-     * Returns the source for a command whose options name none.
+     * Returns the default source, for a command whose options specify no nodes.
      *
-     * @throws CommandException if there is none, or it is wrong
+     * @throws CommandException if there is none, or it is invalid
      */
     static NodeSource find(Map<String, String> environment) {
         String listed = environment.getOrDefault(ENDPOINTS_VARIABLE, "");
@@ -62,40 +62,44 @@ sealed interface NodeSource {
         if (!environment.getOrDefault("RAFT_LOCK_MEMBERS", "").isBlank()) {
             return new Configuration(null);
         }
-        String named = environment.getOrDefault(FOLDER_VARIABLE, "");
-        Path folder = Path.of(named.isBlank() ? "/etc/raft-lock" : named);
-        Path list = folder.resolve("endpoints");
-        Path node = folder.resolve("node.yaml");
-        if (Files.exists(list)) {
+        String folderOverride = environment.getOrDefault(FOLDER_VARIABLE, "");
+        Path folder = Path.of(folderOverride.isBlank() ? "/etc/raft-lock" : folderOverride);
+        Path endpointsFile = folder.resolve("endpoints");
+        Path configFile = folder.resolve("node.yaml");
+        if (Files.exists(endpointsFile)) {
             try {
-                return parse(list.toString(), Files.readString(list).replaceAll("#.*", ""));
+                return parse(
+                        endpointsFile.toString(),
+                        Files.readString(endpointsFile).replaceAll("#.*", ""));
             } catch (IOException failure) {
-                throw missing(list + " cannot be read (" + failure + ")", list);
+                throw missing(endpointsFile + " cannot be read (" + failure + ")", endpointsFile);
             }
         }
-        if (Files.isReadable(node)) {
-            return new Configuration(node);
+        if (Files.isReadable(configFile)) {
+            return new Configuration(configFile);
         }
         throw missing(
-                Files.notExists(node)
+                Files.notExists(configFile)
                         ? "no nodes were specified"
-                        : "this user may not read " + node + " (root and the group raft-lock may)",
-                list);
+                        : "this user may not read "
+                                + configFile
+                                + " (root and the group raft-lock may)",
+                endpointsFile);
     }
 
-    private static CommandException missing(String problem, Path list) {
+    private static CommandException missing(String problem, Path endpointsFile) {
         return new CommandException(
                 ExitCode.CANNOT_START,
                 "%s: pass --endpoints HOST:PORT or --config FILE, set %s, or list the addresses in %s"
-                        .formatted(problem, ENDPOINTS_VARIABLE, list));
+                        .formatted(problem, ENDPOINTS_VARIABLE, endpointsFile));
     }
 
     private static Addresses parse(String origin, String text) {
         try {
             return new Addresses(
                     Stream.of(text.strip().split("[,\\s]+", -1)).map(HostPort::parse).toList());
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandException(ExitCode.CANNOT_START, origin + ": " + wrong.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandException(ExitCode.CANNOT_START, origin + ": " + invalid.getMessage());
         }
     }
 }

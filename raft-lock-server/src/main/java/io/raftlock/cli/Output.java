@@ -12,7 +12,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
 
-/** The option that chooses between text and JSON, and where a command prints. */
+/** The {@code --json} option and the output streams of a command. */
 final class Output {
     @Spec private @Nullable CommandSpec spec;
 
@@ -36,7 +36,7 @@ final class Output {
         }
     }
 
-    /** Prints a result that people are told in other ways. */
+    /** Prints a result only in JSON mode, for callers that print their own text. */
     void printIfJson(ObjectNode json) {
         print(json, List.of());
     }
@@ -45,12 +45,18 @@ final class Output {
         err().println("raft-lock: " + text);
     }
 
-    /** Returns where explanations go that are needed beside JSON too. */
+    /**
+     * Returns the writer for explanatory text: standard error in JSON mode, otherwise standard
+     * output.
+     */
     PrintWriter prose() {
         return isJson ? err() : out();
     }
 
-    /** Flushes, and tells whether the output takes no more, as after {@code | head}. */
+    /**
+     * Flushes the output, and returns whether a write has failed, as it does after {@code | head}
+     * exits.
+     */
     boolean isClosed() {
         return out().checkError() || StandardOutput.stream().checkError();
     }

@@ -54,9 +54,10 @@ final class OutputFile implements AutoCloseable {
     /**
      * As root, gives the draft to the owner of the file that it replaces, or else of its directory.
      */
-    void handOver() throws IOException {
+    void inheritOwner() throws IOException {
         Path directory = target.resolveSibling(".");
-        // In a directory such as /tmp, anybody may have put a file there in order to get this one.
+        // In a directory such as /tmp, anyone could plant a file to become the owner of its
+        // replacement.
         boolean isShared =
                 Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
         if (isShared) {
@@ -68,7 +69,7 @@ final class OutputFile implements AutoCloseable {
         }
     }
 
-    /** A service often reads a key through its group. */
+    /** Preserves group read access, which services often rely on to read a key. */
     private void keepGroupAccess(PosixFileAttributes old) throws IOException {
         Set<PosixFilePermission> forGroup = PosixFilePermissions.fromString("rw-r-----");
         if (old.permissions().contains(PosixFilePermission.GROUP_READ)

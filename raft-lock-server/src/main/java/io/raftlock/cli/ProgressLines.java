@@ -3,10 +3,10 @@ package io.raftlock.cli;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Shows the progress of a command: a line when something has changed, and not too often. */
+/** Prints a command's progress, skipping repeated lines and limiting the rate. */
 final class ProgressLines {
     private final PrintWriter out;
-    private final long gapNanos;
+    private final long intervalNanos;
     private String shown = "";
     private long shownNanos;
 
@@ -15,21 +15,21 @@ final class ProgressLines {
         this(out, Duration.ofSeconds(1));
     }
 
-    ProgressLines(PrintWriter out, Duration gap) {
+    ProgressLines(PrintWriter out, Duration interval) {
         this.out = out;
-        gapNanos = gap.toNanos();
+        intervalNanos = interval.toNanos();
     }
 
     void show(String line) {
         long now = System.nanoTime();
-        if (!line.equals(shown) && (shown.isEmpty() || now - shownNanos >= gapNanos)) {
-            last(line);
+        if (!line.equals(shown) && (shown.isEmpty() || now - shownNanos >= intervalNanos)) {
+            showNow(line);
             shownNanos = now;
         }
     }
 
-    /** Shows the line in any case. */
-    void last(String line) {
+    /** Prints the line, even if it is a repeat or exceeds the rate limit. */
+    void showNow(String line) {
         out.println("raft-lock: " + line);
         out.flush();
         shown = line;

@@ -10,14 +10,15 @@ import io.raftlock.server.config.PrintableText;
 import java.util.List;
 import java.util.Locale;
 
-/** Quotas and their use, for people and for programs. */
+/** Renders quotas and their usage as a table or as JSON. */
 record QuotaList(List<QuotaUsage> quotas) {
-    /** Returns those that differ from this quota in their limit at most. */
-    QuotaList like(Quota other) {
-        return new QuotaList(quotas.stream().filter(each -> isLike(each.quota(), other)).toList());
+    /** Returns the quotas with the same scope, name and resource as the given one. */
+    QuotaList matching(Quota other) {
+        return new QuotaList(
+                quotas.stream().filter(each -> equalsIgnoringLimit(each.quota(), other)).toList());
     }
 
-    private static boolean isLike(Quota one, Quota other) {
+    private static boolean equalsIgnoringLimit(Quota one, Quota other) {
         return one.equals(new Quota(other.scope(), other.name(), other.resource(), one.most()));
     }
 
@@ -34,7 +35,7 @@ record QuotaList(List<QuotaUsage> quotas) {
                     List.of(
                             subject(quota),
                             word(quota.resource()),
-                            isForEach(quota) ? "-" : String.valueOf(usage.used()),
+                            isPerClient(quota) ? "-" : String.valueOf(usage.used()),
                             String.valueOf(quota.most())));
         }
         return table.lines();
@@ -49,7 +50,7 @@ record QuotaList(List<QuotaUsage> quotas) {
                     .put("scope", word(quota.scope()))
                     .put("name", quota.name())
                     .put("resource", word(quota.resource()))
-                    .put("used", isForEach(quota) ? null : Integer.valueOf(usage.used()))
+                    .put("used", isPerClient(quota) ? null : Integer.valueOf(usage.used()))
                     .put("limit", quota.most());
         }
         return root;
@@ -57,12 +58,12 @@ record QuotaList(List<QuotaUsage> quotas) {
 
     static String subject(Quota quota) {
         if (quota.name().isEmpty()) {
-            return isForEach(quota) ? "each client" : "all locks";
+            return isPerClient(quota) ? "each client" : "all locks";
         }
         return word(quota.scope()) + " " + PrintableText.quoted(quota.name());
     }
 
-    private static boolean isForEach(Quota quota) {
+    private static boolean isPerClient(Quota quota) {
         return quota.scope() == Quota.Scope.CLIENT && quota.name().isEmpty();
     }
 

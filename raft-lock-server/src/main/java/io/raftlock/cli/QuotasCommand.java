@@ -33,7 +33,7 @@ import java.util.Objects;
         footer = {"  raft-lock quotas set locks 1000 --client billing", "  raft-lock quotas list"})
 final class QuotasCommand {
     /** The arguments that name one quota. */
-    static final class Which {
+    static final class QuotaSelector {
         @Parameters(
                 index = "0",
                 paramLabel = "RESOURCE",
@@ -52,7 +52,7 @@ final class QuotasCommand {
         @Option(
                 names = "--each-client",
                 description = "For each client that has no such quota of its own.")
-        private boolean isForEach;
+        private boolean isPerClient;
 
         @Option(
                 names = "--prefix",
@@ -62,9 +62,10 @@ final class QuotasCommand {
                                 + " for all locks.")
         private @Nullable String prefix;
 
-        private Quota of(int most) {
-            // An empty name, as of a variable that is not set, would stand for each client.
-            if (Collections.frequency(List.of(client != null, isForEach, prefix != null), true) != 1
+        private Quota of(int limit) {
+            // Reject an empty name, such as an unset shell variable: it would mean every client.
+            if (Collections.frequency(List.of(client != null, isPerClient, prefix != null), true)
+                            != 1
                     || "".equals(client)) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
@@ -81,11 +82,11 @@ final class QuotasCommand {
                     prefix == null ? Quota.Scope.CLIENT : Quota.Scope.PREFIX,
                     name,
                     Objects.requireNonNull(resource),
-                    most);
+                    limit);
         }
     }
 
-    /** The resources, as they are typed. */
+    /** Parses resource names. */
     static final class Resources extends WordConverter<Quota.Resource> {
         Resources() {
             super(Quota.Resource.values(), QuotaList::word);
@@ -117,7 +118,7 @@ final class QuotasCommand {
     int set(
             @Mixin Cluster cluster,
             @Mixin Output output,
-            @Mixin Which which,
+            @Mixin QuotaSelector selector,
             @Parameters(
                             index = "1",
                             paramLabel = "LIMIT",
@@ -130,14 +131,14 @@ final class QuotasCommand {
                     "found a limit of %d, expected 0 to %d: for no limit, use \"raft-lock quotas remove\""
                             .formatted(limit, Quota.UNLIMITED - 1));
         }
-        Quota quota = which.of(limit);
+        Quota quota = selector.of(limit);
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.leader()) {
             leader.ask(new Request.SetQuota(secret, quota), Response.Done.class);
-            if (which.client != null) {
-                warnIfUnknown(which.client, UserList.read(leader, secret).users(), output);
+            if (selector.client != null) {
+                warnIfUnknown(selector.client, UserList.read(leader, secret).users(), output);
             }
-            QuotaList now = read(leader, secret).like(quota);
+            QuotaList now = read(leader, secret).matching(quota);
             output.print(now.json(), now.table());
         }
         return ExitCode.OK;
@@ -148,12 +149,12 @@ final class QuotasCommand {
             description = "Removes a quota, if there is one.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock quotas remove locks --client billing")
-    int remove(@Mixin Cluster cluster, @Mixin Output output, @Mixin Which which)
+    int remove(@Mixin Cluster cluster, @Mixin Output output, @Mixin QuotaSelector selector)
             throws InterruptedException {
-        Quota none = which.of(Quota.UNLIMITED);
+        Quota none = selector.of(Quota.UNLIMITED);
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.leader()) {
-            boolean wasSet = !read(leader, secret).like(none).quotas().isEmpty();
+            boolean wasSet = !read(leader, secret).matching(none).quotas().isEmpty();
             leader.ask(new Request.SetQuota(secret, none), Response.Done.class);
             output.print(
                     JsonText.object().put("removed", wasSet),
@@ -166,7 +167,10 @@ final class QuotasCommand {
         return ExitCode.OK;
     }
 
-    /** Without users, the name is one that clients choose, so it cannot be checked. */
+    /**
+     * Warns if no user has this name. In a cluster without users, clients choose their own names,
+     * so there is nothing to check.
+     */
     private static void warnIfUnknown(String name, List<Response.User> users, Output output) {
         if (!users.isEmpty() && users.stream().noneMatch(user -> user.name().equals(name))) {
             output.warn(

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Founds a new cluster from the disk of one node, when a majority of the old one is lost. */
+/** Creates a new cluster from the disk of one node, when a majority of the old one is lost. */
 @Command(
         name = "recover",
         description = {
@@ -48,32 +48,32 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FoundingOptions given = Objects.requireNonNull(options);
-        NodeConfig node = given.load();
+        FoundingOptions founding = Objects.requireNonNull(options);
+        NodeConfig node = founding.load();
         ServerConfig config = node.server();
         if (!Files.exists(config.dataDir())) {
             throw noData(config);
         }
         try (Founder founder = Founder.open(node)) {
-            if (FoundingOptions.isFinished(config, founder, output)) {
+            if (FoundingOptions.reportIfResumed(config, founder, output)) {
                 return ExitCode.OK;
             }
             if (!founder.hasData()) {
                 throw noData(config);
             }
-            given.requireNoneRunning(node, output);
+            founding.requireNoneRunning(node, output);
             SavedState saved = founder.read();
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(
                             saved.state(), saved.state().highestToken(), saved.lastWritten());
-            long epochBase = given.epochBase(copy);
-            long graceMillis = given.graceMillis(founder, copy);
+            long epochBase = founding.epochBase(copy);
+            long graceMillis = founding.graceMillis(founder, copy);
             describe(config, saved, output.prose());
-            FoundingOptions.list(copy, graceMillis, output);
+            FoundingOptions.printContents(copy, graceMillis, output);
             if (!yes) {
-                confirm(node, given);
+                confirm(node, founding);
             }
-            FoundingOptions.found(config, founder, copy, epochBase, graceMillis, output);
+            FoundingOptions.createCluster(config, founder, copy, epochBase, graceMillis, output);
             return ExitCode.OK;
         } catch (BackupException | NodeStartException refused) {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
@@ -114,13 +114,13 @@ final class RecoverCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void confirm(NodeConfig node, FoundingOptions given) throws NodeStartException {
+    private void confirm(NodeConfig node, FoundingOptions founding) throws NodeStartException {
         if (!isConfirmed(node.server().cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
         }
-        // Somebody may have started a node while the question was open.
-        given.requireNoneRunning(node, GroupSetup.census(node));
+        // A node may have been started while the prompt was waiting.
+        founding.requireNoneRunning(node, GroupSetup.census(node));
     }
 
     private boolean isConfirmed(String cluster) {

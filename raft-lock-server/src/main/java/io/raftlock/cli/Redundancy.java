@@ -8,24 +8,24 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether a node has caught up with the leader, and the cluster can lose one more node.
+ * Checks that a node has caught up with the leader, and that the cluster can lose one more node.
  *
- * @param now a later report: a node keeps up if it has applied by now what the leader had applied
- *     {@code before}
+ * @param before an earlier report, which sets the applied index to reach
+ * @param now a later report, in which a node must have reached that index
  */
 record Redundancy(StatusReport before, StatusReport now) {
 
-    /** Returns why the next node must not be restarted after this one yet; empty if it may. */
+    /** Returns why it is not yet safe to restart the next node, or empty if it is safe. */
     Optional<String> obstacle(Answer node) {
         if (now.leader().isEmpty()) {
             return Optional.of(now.split().map(Split::text).orElse("there is no leader"));
         }
         return problem(node)
                 .map(why -> "%s %s".formatted(node.label(), why))
-                .or(this::missingSpare);
+                .or(this::majorityRisk);
     }
 
-    private Optional<String> missingSpare() {
+    private Optional<String> majorityRisk() {
         List<Answer> members = now.answers().stream().filter(this::isMember).toList();
         int size = sizeOfCluster(members);
         int majority = size / 2 + 1;
@@ -45,19 +45,22 @@ record Redundancy(StatusReport before, StatusReport now) {
                         + behind.stream().collect(Collectors.joining("; ")));
     }
 
-    /** Members that are being added count: a cluster that grows is not to shrink meanwhile. */
+    /**
+     * Returns the cluster size. It includes joining members, so that no node is stopped while the
+     * cluster is growing.
+     */
     private int sizeOfCluster(List<Answer> members) {
         return now.membership()
-                .named()
-                .map(named -> named.ids().size())
-                .orElse(Math.max(members.size(), now.membership().ofLeader().size()));
+                .replicated()
+                .map(replicated -> replicated.ids().size())
+                .orElse(Math.max(members.size(), now.membership().inLeaderLog().size()));
     }
 
     private boolean isMember(Answer node) {
         return now.membership().includes(node).orElse(true);
     }
 
-    /** Returns why the node does not count for a majority; empty if it does. */
+    /** Returns why the node does not count toward a majority; empty if it does. */
     private Optional<String> problem(Answer node) {
         if (!isMember(node)) {
             return Optional.of("is not a member");
@@ -80,7 +83,10 @@ record Redundancy(StatusReport before, StatusReport now) {
                 : Optional.of("has applied %d of %d entries".formatted(applied, leaderApplied()));
     }
 
-    /** A node of another cluster says nothing of this log. */
+    /**
+     * Returns the highest applied index in the earlier report. Non-members are ignored, because
+     * their indexes may belong to another cluster's log.
+     */
     private long leaderApplied() {
         return before.answers().stream()
                 .filter(this::isMember)

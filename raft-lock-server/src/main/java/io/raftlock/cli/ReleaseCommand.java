@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 import java.time.Duration;
 import java.util.List;
 
-/** Takes a lock from its holders, and waits until their holds have ended. */
+/** Releases a lock by force, and waits until its holds have ended. */
 @Command(
         name = "release",
         description = {
@@ -37,10 +37,13 @@ import java.util.List;
         },
         mixinStandardHelpOptions = true)
 final class ReleaseCommand extends LeaderCommand {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Beyond the grace. A cached lock stays with a silent client until its session ends. */
-    private static final Duration USUAL_WAIT = Duration.ofMinutes(1);
+    /**
+     * How long to wait by default after the revocation grace period. An unresponsive client keeps a
+     * cached lock until its session ends.
+     */
+    private static final Duration DEFAULT_EXTRA_WAIT = Duration.ofMinutes(1);
 
     @Parameters(
             paramLabel = "LOCK",
@@ -95,12 +98,12 @@ final class ReleaseCommand extends LeaderCommand {
         }
     }
 
-    /** Looks at the lock once, and finds out whether the holds have ended. */
+    /** Polls the lock once to see whether the holds have ended. */
     private interface Check {
         Progress run() throws InterruptedException;
     }
 
-    private record Progress(LockView view, boolean isOver) {}
+    private record Progress(LockView view, boolean isReleased) {}
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
@@ -110,7 +113,7 @@ final class ReleaseCommand extends LeaderCommand {
                     "--grace: found %s, expected at most ten years"
                             .formatted(DurationText.format(grace)));
         }
-        String why = fitting("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
+        String why = requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
         LockView before = LockView.ask(leader, secret, name);
         if (!isForced) {
@@ -134,7 +137,7 @@ final class ReleaseCommand extends LeaderCommand {
             print("unchanged", holds, before, "nothing to do");
             return ExitCode.OK;
         }
-        // Token by token, so that a repeated request cannot hit the next holder.
+        // Release by token, so that a retried request cannot affect the next holder.
         for (long each : tokens(holds)) {
             release(
                     leader,
@@ -148,7 +151,7 @@ final class ReleaseCommand extends LeaderCommand {
                             LockView view = LockView.ask(leader, secret, name);
                             return new Progress(view, !isHeld(view, holds));
                         });
-        if (after.isOver() && token == null && hasUnlisted(before)) {
+        if (after.isReleased() && token == null && hasUnlisted(before)) {
             print(
                     "unfinished",
                     holds,
@@ -213,7 +216,7 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     private int report(List<Hold> holds, Progress after) {
-        if (!after.isOver()) {
+        if (!after.isReleased()) {
             print(
                     "unfinished",
                     holds,
@@ -225,7 +228,7 @@ final class ReleaseCommand extends LeaderCommand {
         return ExitCode.OK;
     }
 
-    /** Ends those of the holds that have the request's token. */
+    /** Ends the holds that have the request's token. */
     private void release(LeaderCalls leader, Request.ForceRelease request, List<Hold> holds)
             throws InterruptedException {
         if (session == null) {
@@ -252,7 +255,7 @@ final class ReleaseCommand extends LeaderCommand {
     /** Returns the holds to end. */
     private List<Hold> holds(LockView view) {
         List<Hold> listed =
-                view.lock().holders().stream().filter(this::isMeant).map(Hold::of).toList();
+                view.lock().holders().stream().filter(this::isSelected).map(Hold::of).toList();
         if (token != null && session == null && listed.size() > 1) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
@@ -262,7 +265,7 @@ final class ReleaseCommand extends LeaderCommand {
         return listed;
     }
 
-    private boolean isMeant(LockParty holder) {
+    private boolean isSelected(LockParty holder) {
         return (token == null || (holder.token() <= token && token <= holder.lastToken()))
                 && (session == null || session.equals(holder.session()));
     }
@@ -275,7 +278,10 @@ final class ReleaseCommand extends LeaderCommand {
         return view.lock().holderCount() > view.lock().holders().size();
     }
 
-    /** A hold that has become a reservation keeps its token but not its session. */
+    /**
+     * Whether any of these holds remains. A hold that has become a reservation keeps its token but
+     * not its session.
+     */
     private static boolean isHeld(LockView view, List<Hold> holds) {
         List<Long> tokens = tokens(holds);
         return view.lock().holders().stream()
@@ -287,17 +293,17 @@ final class ReleaseCommand extends LeaderCommand {
     }
 
     private Progress awaitEnd(Check check) throws InterruptedException {
-        Duration limit = wait == null ? grace.plus(USUAL_WAIT) : wait;
+        Duration limit = wait == null ? grace.plus(DEFAULT_EXTRA_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));
         long startNanos = System.nanoTime();
         while (true) {
             Progress now = check.run();
-            if (now.isOver()
+            if (now.isReleased()
                     || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) >= 0) {
                 return now;
             }
             progress.show("waiting for the hold to end: " + now.view().sentence());
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells whether a node has restarted: it reports another start time. A node that is too old to
- * report one has restarted if a connection from before has ended, and it answers on a new one.
- * Neither needs the node to be seen while it is down. Owned by one thread.
+ * Detects a node's restart by a change in its start time. A node too old to report its start time
+ * has restarted if an earlier connection has closed and it responds on a new one. Neither method
+ * has to observe the node while it is down. Owned by one thread.
  */
 final class RestartWatch {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -21,10 +21,13 @@ final class RestartWatch {
     private final NodeCalls calls;
     private final HostPort address;
 
-    /** Empty if the node was down. Its connection is closed with the calls. */
+    /**
+     * The initial contact, or empty if the node was down. Closing {@link #calls} closes its
+     * connection.
+     */
     private final Optional<Contact> first;
 
-    /** An open connection, and the node's start time unless it is too old to tell. */
+    /** An open connection, and the node's start time unless the node is too old to report it. */
     private record Contact(Connection connection, Optional<Long> started) {}
 
     RestartWatch(NodeCalls calls, Answer node) {
@@ -39,7 +42,7 @@ final class RestartWatch {
     }
 
     boolean hasRestarted() {
-        // Read first, since only an answer after the end of the connection is from a new process.
+        // Read this first: only a response after the old connection closed proves a new process.
         boolean hasEnded = first.filter(old -> old.connection().isOpen()).isEmpty();
         Optional<Contact> now = contact();
         if (now.isEmpty()) {

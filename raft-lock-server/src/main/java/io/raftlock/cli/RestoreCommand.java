@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
-/** Founds a new cluster from a backup, when all disks of the old one are lost. */
+/** Creates a new cluster from a backup, when all disks of the old one are lost. */
 @Command(
         name = "restore",
         description = {
@@ -47,28 +47,29 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FoundingOptions given = Objects.requireNonNull(options);
-        NodeConfig node = given.load();
+        FoundingOptions founding = Objects.requireNonNull(options);
+        NodeConfig node = founding.load();
         ServerConfig config = node.server();
         try {
             Backup backup = read(config);
             FoundingOptions.Copy copy =
                     new FoundingOptions.Copy(backup.state(), backup.highestToken(), backup.taken());
-            long epochBase = given.epochBase(copy);
+            long epochBase = founding.epochBase(copy);
             try (Founder founder = Founder.open(node)) {
 
-                if (FoundingOptions.isFinished(config, founder, output)) {
+                if (FoundingOptions.reportIfResumed(config, founder, output)) {
                     return ExitCode.OK;
                 }
                 requireEmpty(founder, config);
-                long graceMillis = given.graceMillis(founder, copy);
-                given.requireNoneRunning(node, output);
+                long graceMillis = founding.graceMillis(founder, copy);
+                founding.requireNoneRunning(node, output);
                 if (!ignoresBackupMembers) {
-                    given.requireNoneRunning(node, backup.state(), output);
+                    founding.requireNoneRunning(node, backup.state(), output);
                 }
                 output.prose().printf("The backup was taken at %s.%n", backup.taken());
-                FoundingOptions.list(copy, graceMillis, output);
-                FoundingOptions.found(config, founder, copy, epochBase, graceMillis, output);
+                FoundingOptions.printContents(copy, graceMillis, output);
+                FoundingOptions.createCluster(
+                        config, founder, copy, epochBase, graceMillis, output);
                 return ExitCode.OK;
             }
         } catch (BackupException | NodeStartException refused) {
@@ -77,15 +78,17 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Backup read(ServerConfig config) {
-        Path named = Objects.requireNonNull(file);
-        Backup backup = BackupInput.read(named);
+        Path backupFile = Objects.requireNonNull(file);
+        Backup backup = BackupInput.read(backupFile);
         if (!backup.cluster().equals(config.cluster())) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     ("%s is a backup of cluster \"%s\", but the configuration is for cluster"
                                     + " \"%s\": use another backup, or correct \"cluster\"")
                             .formatted(
-                                    BackupInput.nameOf(named), backup.cluster(), config.cluster()));
+                                    BackupInput.nameOf(backupFile),
+                                    backup.cluster(),
+                                    config.cluster()));
         }
         return backup;
     }

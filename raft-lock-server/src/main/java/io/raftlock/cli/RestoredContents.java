@@ -19,10 +19,10 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a restore or a recovery brings back from a copy, for people and for programs. */
+/** Describes what a restore or recovery brings back from a copy, as text or as JSON. */
 final class RestoredContents {
-    /** Of each kind, in the text. */
-    private static final int MOST_SHOWN = 20;
+    /** The maximum number of entries of each kind in the text output. */
+    private static final int MAX_SHOWN = 20;
 
     private final Snapshot copy;
     private final List<LockRecord> reservations;
@@ -53,7 +53,7 @@ final class RestoredContents {
                 line("semaphores", semaphores, RestoredContents::text));
     }
 
-    /** Says which holders may outlast the grace period. */
+    /** Describes which holders may outlast the restore grace period. */
     String notCoveredBy(long graceMillis) {
         long longestMillis =
                 copy.locks().stream()
@@ -72,8 +72,8 @@ final class RestoredContents {
     }
 
     private static <T> String line(String label, List<T> all, Function<T, String> text) {
-        String shown = all.stream().limit(MOST_SHOWN).map(text).collect(Collectors.joining(", "));
-        int more = all.size() - MOST_SHOWN;
+        String shown = all.stream().limit(MAX_SHOWN).map(text).collect(Collectors.joining(", "));
+        int more = all.size() - MAX_SHOWN;
         return "  %-14s%s%s"
                 .formatted(
                         label,
@@ -111,7 +111,7 @@ final class RestoredContents {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns all of it, however much that is. */
+    /** Returns all entries as JSON, without truncation. */
     ObjectNode json() {
         ObjectNode root = JsonText.object();
         List.of("users", "quotas", "reservations", "latches", "semaphores").forEach(root::putArray);

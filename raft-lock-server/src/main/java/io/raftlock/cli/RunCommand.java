@@ -49,11 +49,11 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
-    /** Several elections. */
-    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(15);
+    /** Long enough for several elections. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-    /** A tenth of it is left for processes to die. */
-    private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
+    /** The minimum session TTL. A tenth of the TTL is reserved for killed processes to exit. */
+    private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
     private static final int MAX_EXIT_CODE = 255;
 
@@ -144,8 +144,8 @@ final class RunCommand implements Callable<Integer> {
             return run(Objects.requireNonNull(cluster), control, report);
         } catch (LockRefusedException refused) {
             throw new CommandException(ExitCode.CANNOT_START, explain(refused));
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
         } catch (LockException unavailable) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE, "the command was not run: " + unavailable.getMessage());
@@ -163,7 +163,7 @@ final class RunCommand implements Callable<Integer> {
                 nodes.client()
                         .clientName("raft-lock run")
                         .sessionTtl(ttl)
-                        .requestTimeout(SEARCH_LIMIT)
+                        .requestTimeout(REQUEST_TIMEOUT)
                         .build()) {
             Wanted lock = mode.of(client, name, options());
             nodes.checkEncryption(client);
@@ -184,20 +184,19 @@ final class RunCommand implements Callable<Integer> {
                 : message;
     }
 
-    private void check(List<String> typed) {
-        // Without it, an option of the command could be taken for one of ours.
-        int delimiter = typed.indexOf("--");
-        if (delimiter < 0 || delimiter >= typed.size() - command.size()) {
+    private void check(List<String> originalArgs) {
+        // Without "--", the command's options could be mistaken for ours.
+        int delimiter = originalArgs.indexOf("--");
+        if (delimiter < 0 || delimiter >= originalArgs.size() - command.size()) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "expected -- between the lock and the command, as in: raft-lock run nightly -- ./report.sh");
         }
-        if (ttl.compareTo(SHORTEST_TTL) < 0) {
+        if (ttl.compareTo(MIN_TTL) < 0) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--ttl: found %s, expected at least %s"
-                            .formatted(
-                                    DurationText.format(ttl), DurationText.format(SHORTEST_TTL)));
+                            .formatted(DurationText.format(ttl), DurationText.format(MIN_TTL)));
         }
         if (conflictCode < 0 || conflictCode > MAX_EXIT_CODE) {
             throw new CommandException(
@@ -212,7 +211,10 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /** The JVM replaces bytes that its locale lacks, which would name another file. */
+    /**
+     * Rejects an argument that the JVM could not decode. With its invalid bytes replaced, it could
+     * name a different file.
+     */
     private static void requireDecoded(String argument) {
         if (argument.indexOf('\uFFFD') >= 0) {
             throw new CommandException(
@@ -222,7 +224,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private AcquireOptions options() {
-        // Not the arguments, which may be secret.
+        // The default metadata omits the arguments, which may contain secrets.
         AcquireOptions options =
                 AcquireOptions.defaults().metadata(metadata == null ? command.get(0) : metadata);
         return minHold.isZero() ? options : options.minHold(minHold);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-/** The options of {@code run} that choose another kind of lock than a mutex; at most one. */
+/** The mutually exclusive options of {@code run} that select a kind of lock other than a mutex. */
 final class RunMode {
     @Option(
             names = {"-s", "--shared"},

@@ -10,15 +10,15 @@ import java.io.PrintWriter;
 import java.util.function.Consumer;
 
 /**
- * Reports on a command under a lock: every event to programs, and only trouble to people.
+ * Prints the events of {@code run}: every event in JSON mode, and only problems in text mode.
  *
- * @param isQuiet whether a lock that is taken is no trouble
+ * @param isQuiet whether to suppress the messages that another owner holds the lock
  */
 record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
         implements RunListener {
     @Override
     public void waiting() {
-        sayUnlessQuiet("waiting for " + PrintableText.quoted(lock));
+        printUnlessQuiet("waiting for " + PrintableText.quoted(lock));
         event("waiting", json -> {});
     }
 
@@ -29,7 +29,7 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
 
     @Override
     public void losing(String why) {
-        say(
+        print(
                 "stopping the command, because it cannot keep %s: %s"
                         .formatted(PrintableText.quoted(lock), why));
         event("lost", json -> json.put("reason", why));
@@ -37,7 +37,7 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
 
     @Override
     public void notAcquired() {
-        sayUnlessQuiet(
+        printUnlessQuiet(
                 "the command was not run, because %s is held by another owner: \"raft-lock lock\" shows the holder"
                         .formatted(PrintableText.quoted(lock)));
         event("not-acquired", json -> {});
@@ -53,15 +53,15 @@ record RunReport(String lock, boolean isJson, boolean isQuiet, PrintWriter err)
         err.println("raft-lock: the command was not run: " + why);
     }
 
-    private void sayUnlessQuiet(String sentence) {
+    private void printUnlessQuiet(String message) {
         if (!isQuiet) {
-            say(sentence);
+            print(message);
         }
     }
 
-    private void say(String sentence) {
+    private void print(String message) {
         if (!isJson) {
-            err.println("raft-lock: " + sentence);
+            err.println("raft-lock: " + message);
         }
     }
 

@@ -41,11 +41,11 @@ import java.util.function.Consumer;
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
 
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(9);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(9);
 
     private final AtomicReference<@Nullable RaftLockServer> started = new AtomicReference<>();
 
-    /** With which the process ends when the node has stopped. */
+    /** The process's exit code once the node has stopped. */
     private volatile int exitCode = ExitCode.OK;
 
     @Spec private @Nullable CommandSpec spec;
@@ -106,8 +106,8 @@ final class ServerCommand implements Callable<Integer> {
         Optional<LogLevel> unused = loader.logLevel();
         try {
             Preflight.checkForRestart(checked);
-        } catch (ConfigException wrong) {
-            throw loader.withSource(wrong);
+        } catch (ConfigException invalid) {
+            throw loader.withSource(invalid);
         }
         checked.server().warnings().forEach(report);
         line.getOut().printf("the configuration of node %s is valid%n", checked.server().nodeId());
@@ -115,9 +115,9 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Rotation hooks send SIGHUP to make a daemon reload its files, which a node does by itself.
-     * This uses reflection because the compiler's warning about {@code sun.misc} cannot be
-     * suppressed.
+     * Ignores SIGHUP. Rotation hooks send SIGHUP to make a daemon reload its files, which a node
+     * does by itself. This uses reflection because the compiler's warning about {@code sun.misc}
+     * cannot be suppressed.
      */
     private static void ignoreHangup() {
         try {
@@ -140,8 +140,8 @@ final class ServerCommand implements Callable<Integer> {
         NodeConfig checked = loader.node();
         try {
             Preflight.check(checked);
-        } catch (ConfigException wrong) {
-            throw loader.withSource(wrong);
+        } catch (ConfigException invalid) {
+            throw loader.withSource(invalid);
         }
         LogLevelWatch.start(config, loader.logLevel());
         if (!loader.keysFromVariables().isEmpty()) {
@@ -156,7 +156,7 @@ final class ServerCommand implements Callable<Integer> {
         Thread hook = new Thread(this::stop, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            RaftLockServer node = RaftLockServer.start(checked, this::die);
+            RaftLockServer node = RaftLockServer.start(checked, this::onFatalError);
             started.set(node);
             return node;
         } finally {
@@ -166,26 +166,33 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** Ends the process at once: the node must not go on, not even for an orderly stop. */
-    private void die(String what, Throwable cause) {
+    /**
+     * Halts the process, because after a fatal error even an orderly shutdown is unsafe. A node
+     * that was merely removed shuts down normally.
+     */
+    private void onFatalError(String message, Throwable cause) {
         if (cause instanceof NodeRemovedException) {
-            leave(what);
+            stopAfterRemoval(message);
             return;
         }
-        LOG.error("cannot go on and ends at once: {}", what, cause);
+        LOG.error("cannot go on and ends at once: {}", message, cause);
         halt(ExitCode.FATAL);
     }
 
     /**
-     * Stops the node in an orderly way, on a thread of its own: the caller is one of the node's.
+     * Shuts down a removed node. Uses a new thread, because the caller is one of the node's own
+     * threads.
      */
-    private void leave(String what) {
-        LOG.warn("stops for good: {}", what);
+    private void stopAfterRemoval(String message) {
+        LOG.warn("stops for good: {}", message);
         exitCode = ExitCode.REMOVED;
         new Thread(this::stop, "leave").start();
     }
 
-    /** Stops the node on a signal. The exit code is then 0, not that of the signal. */
+    /**
+     * Stops the node and halts the process. After a signal, the exit code is 0 rather than the
+     * signal's.
+     */
     private void stop() {
         RaftLockServer node = started.get();
         if (node != null) {
@@ -195,22 +202,22 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Closes the node, but waits no longer than the limit. A node that is ended early loses nothing
-     * that it has acknowledged.
+     * Closes the node, waiting at most {@link #STOP_TIMEOUT}. Cutting the shutdown short loses
+     * nothing that the node has acknowledged.
      */
     private static void close(RaftLockServer node) {
         Thread closing = new Thread(node::close, "close");
         closing.setDaemon(true);
         closing.start();
         try {
-            closing.join(STOP_LIMIT.toMillis());
+            closing.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException interrupted) {
             LOG.warn("interrupted while the node stops");
         }
         if (closing.isAlive()) {
             LOG.warn(
                     "the node has not stopped within {} s: ending the process",
-                    STOP_LIMIT.toSeconds());
+                    STOP_TIMEOUT.toSeconds());
         }
     }
 

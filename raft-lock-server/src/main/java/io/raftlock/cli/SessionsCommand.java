@@ -36,7 +36,8 @@ final class SessionsCommand extends LeaderCommand {
         return listing.print(
                 "sessions",
                 table,
-                (cursor, most) -> page(leader, new Request.ListSessions(secret, cursor, most)),
+                (cursor, pageSize) ->
+                        page(leader, new Request.ListSessions(secret, cursor, pageSize)),
                 output);
     }
 

@@ -12,10 +12,13 @@ import java.util.stream.Collectors;
 /**
  * Nodes that were expected to form one cluster, but form several.
  *
- * @param clusters the nodes of each; at least two
+ * @param clusters the nodes grouped by cluster; there are at least two groups
  */
 record Split(List<List<Answer.Up>> clusters) {
-    /** Compares the cluster ids; for nodes that do not tell theirs, leaders and members. */
+    /**
+     * Detects a split by comparing cluster ids, or leaders and members for nodes that report no
+     * cluster id.
+     */
     static Optional<Split> find(List<Answer> answers) {
         List<Answer.Up> nodes =
                 answers.stream()
@@ -56,8 +59,9 @@ record Split(List<List<Answer.Up>> clusters) {
     }
 
     /**
-     * A deposed leader may not know it yet, but it has an older term than its successor, and both
-     * have each other in their logs. A member that is awaited has no log at all.
+     * Whether the node belongs to a different cluster than the leader. A deposed leader of the same
+     * cluster may still claim to lead, but it has an older term than its successor, and each is in
+     * the other's log. An awaited member has no log at all, so it cannot consider itself a voter.
      */
     private static boolean isForeign(Answer.Up node, Answer.Up leader) {
         if (follows(node, leader)
@@ -66,17 +70,17 @@ record Split(List<List<Answer.Up>> clusters) {
         }
         if (node.leads()) {
             return node.status().term() == leader.status().term()
-                    || hasVote(node, leader).equals(Optional.of(false));
+                    || isVoter(node, leader).equals(Optional.of(false));
         }
-        return hasVote(node, node).orElse(false)
-                && NamedMembers.newest(List.of(leader))
+        return isVoter(node, node).orElse(false)
+                && ReplicatedMembers.newest(List.of(leader))
                         .flatMap(members -> members.stateOf(node.name()))
                         .equals(Optional.of(MemberState.AWAITED));
     }
 
-    /** Whether the node votes according to the log of the witness; empty if that is unknown. */
-    private static Optional<Boolean> hasVote(Answer.Up node, Answer.Up witness) {
-        return witness.members()
+    /** Whether the node is a voter according to the observer's log; empty if unknown. */
+    private static Optional<Boolean> isVoter(Answer.Up node, Answer.Up observer) {
+        return observer.members()
                 .map(Members::addresses)
                 .filter(voters -> !node.raftAddress().isEmpty())
                 .map(voters -> voters.contains(node.raftAddress()));
@@ -99,7 +103,7 @@ record Split(List<List<Answer.Up>> clusters) {
         return nodes + id(cluster).map(id -> " in cluster " + id).orElse("");
     }
 
-    /** Returns the id of the cluster, if any of its nodes tells it. */
+    /** Returns the id of the cluster, if any of its nodes reports it. */
     static Optional<String> id(List<Answer.Up> cluster) {
         return cluster.stream().map(Answer.Up::clusterId).filter(id -> !id.isEmpty()).findFirst();
     }

@@ -37,7 +37,7 @@ final class StandardOutput extends OutputStream {
         return output;
     }
 
-    /** Returns where the results of commands go. */
+    /** Returns the stream for command results. */
     static PrintStream stream() {
         return installed == null ? System.out : installed;
     }
@@ -59,13 +59,14 @@ final class StandardOutput extends OutputStream {
     }
 
     /** Returns the exit code of the process, given that of its command, and reports lost output. */
-    int exitCode(int ofCommand) {
-        if (failure == null || (ofCommand != ExitCode.OK && ofCommand != ExitCode.OUTPUT_CLOSED)) {
-            return ofCommand;
+    int exitCode(int commandExitCode) {
+        if (failure == null
+                || (commandExitCode != ExitCode.OK && commandExitCode != ExitCode.OUTPUT_CLOSED)) {
+            return commandExitCode;
         }
         if (isPipe()) {
-            // A reader such as "grep -q" leaves when it has seen enough.
-            return hasWritten ? ofCommand : ExitCode.OUTPUT_CLOSED;
+            // A reader such as "grep -q" exits when it has seen enough.
+            return hasWritten ? commandExitCode : ExitCode.OUTPUT_CLOSED;
         }
         System.err.printf(
                 "raft-lock: the command has run, but its output could not be written (%s): check where standard output is redirected to%n",

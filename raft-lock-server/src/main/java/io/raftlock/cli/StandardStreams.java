@@ -20,7 +20,10 @@ final class StandardStreams {
         return file.toString().equals("-");
     }
 
-    /** A terminal would alter the bytes, as that of {@code kubectl exec -t} does. */
+    /**
+     * Fails if the descriptor is a terminal, as with {@code kubectl exec -t}, because a terminal
+     * alters binary data.
+     */
     static void refuseTerminal(int descriptor, String advice) {
         String target;
         try {
@@ -35,7 +38,7 @@ final class StandardStreams {
         }
     }
 
-    /** Opens a spool file in the first of the usual directories that allows it. */
+    /** Opens a spool file in the first writable candidate directory. */
     static FileChannel spoolFile() {
         List<String> failures = new ArrayList<>();
         for (String directory :
@@ -53,7 +56,7 @@ final class StandardStreams {
                         .formatted(failures.get(0)));
     }
 
-    /** Opens a private temporary file, of which nothing is left when the process is killed. */
+    /** Opens a private temporary file that disappears even if the process is killed. */
     static FileChannel spoolFile(Path directory) throws IOException {
         return FileChannel.open(
                 Files.createTempFile(directory, Disks.SCRATCH_PREFIX, null),

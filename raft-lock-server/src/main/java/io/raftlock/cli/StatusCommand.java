@@ -30,8 +30,7 @@ import java.util.concurrent.Callable;
             "  raft-lock status --wait 30s --json"
         })
 final class StatusCommand implements Callable<Integer> {
-    /** Between two requests to a node. */
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Mixin private Output output = new Output();
 
@@ -49,8 +48,8 @@ final class StatusCommand implements Callable<Integer> {
         public Duration convert(String text) {
             try {
                 return DurationText.parse(text);
-            } catch (IllegalArgumentException wrong) {
-                throw new TypeConversionException(wrong.getMessage());
+            } catch (IllegalArgumentException invalid) {
+                throw new TypeConversionException(invalid.getMessage());
             }
         }
     }
@@ -81,7 +80,7 @@ final class StatusCommand implements Callable<Integer> {
         return report.membership().differences().isEmpty() ? ExitCode.OK : ExitCode.MEMBERS_DIFFER;
     }
 
-    /** Not on the standard output, which programs read. */
+    /** Warns on standard error, because scripts parse standard output. */
     private void warn(String node, String exposure) {
         output.err().printf("insecure: %s %s: see docs/security.md%n", node, exposure);
     }
@@ -93,7 +92,7 @@ final class StatusCommand implements Callable<Integer> {
         while (report.leader().isEmpty()
                 && report.split().isEmpty()
                 && System.nanoTime() - startNanos < wait.toNanos()) {
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
             report = probe.ask(endpoints);
         }
         return report;

@@ -8,7 +8,7 @@ import io.raftlock.server.metrics.ClusterHealth;
 import java.util.List;
 import java.util.Map;
 
-/** Renders a report as JSON, for programs. */
+/** Renders a status report as JSON. */
 final class StatusJson {
 
     private StatusJson() {}
@@ -26,7 +26,7 @@ final class StatusJson {
             membership.includes(answer).ifPresent(isMember -> node.put("member", isMember));
             membership.stateOf(answer).ifPresent(state -> node.put("state", state.name()));
         }
-        membership.ofLeader().forEach(root.putArray("members")::add);
+        membership.inLeaderLog().forEach(root.putArray("members")::add);
         report.differences().forEach(root.putArray("differences")::add);
         report.split().ifPresent(split -> write(split, root));
         root.put("canGrant", report.canGrant().orElse(null));

@@ -16,25 +16,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the nodes of a cluster for their status, all at once. */
+/** Queries the status of a cluster's nodes in parallel. */
 final class StatusProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeCalls calls;
     private boolean hasAsked;
 
-    /**
-     * @param calls closed with this
-     */
+    /** Creates a probe that takes ownership of {@code calls}. */
     StatusProbe(NodeCalls calls) {
         this.calls = calls;
     }
 
     /**
-     * Asks the nodes, and then the members that they name and that were not asked yet: the caller
-     * may know the members of some time ago. Takes two seconds for each round at most.
+     * Queries the nodes, and then any other members that they report, because the caller's list may
+     * be out of date. Each request times out after two seconds.
      *
-     * @throws CommandException if none answers, and one of them requires TLS
+     * @throws CommandException if no node responds, and one of them requires TLS
      */
     StatusReport ask(List<Endpoint> endpoints) {
         StatusReport report = askFirst(endpoints);
@@ -45,34 +43,38 @@ final class StatusProbe implements AutoCloseable {
                 }
             }
         }
-        List<Endpoint> unasked = report.unasked();
-        while (!unasked.isEmpty()) {
-            report = report.with(askAll(unasked));
-            unasked = report.unasked();
+        List<Endpoint> unqueried = report.unqueried();
+        while (!unqueried.isEmpty()) {
+            report = report.with(askAll(unqueried));
+            unqueried = report.unqueried();
         }
         return report.withoutFormerMembers();
     }
 
     /**
-     * On a busy machine, loading this program's own network and TLS code can take all the time of
-     * the first round. That must not pass for a cluster that is down.
+     * Queries the nodes, retrying once if the very first round times out. On a busy machine,
+     * loading this program's network and TLS code can use up the timeout, which must not be
+     * mistaken for an outage.
      */
     private StatusReport askFirst(List<Endpoint> endpoints) {
         StatusReport report = new StatusReport(askAll(endpoints));
-        boolean isInDoubt =
+        boolean shouldRetry =
                 !hasAsked
                         && report.up().isEmpty()
                         && report.answers().stream().anyMatch(StatusProbe::hasTimedOut);
         hasAsked = true;
-        return isInDoubt ? new StatusReport(askAll(endpoints)) : report;
+        return shouldRetry ? new StatusReport(askAll(endpoints)) : report;
     }
 
-    /** Returns, by their ids, what the nodes that are open to strangers say about it. */
+    /** Returns the warnings of nodes that are open to untrusted access, by node id. */
     Map<String, String> exposures(StatusReport report) {
         Map<String, String> exposures = new LinkedHashMap<>();
         for (Answer node : report.answers()) {
             if (node instanceof Answer.Up) {
-                askForMore(node.endpoint(), new Request.DescribeExposure(), Response.Exposure.class)
+                askOptional(
+                                node.endpoint(),
+                                new Request.DescribeExposure(),
+                                Response.Exposure.class)
                         .join()
                         .filter(exposure -> !exposure.text().isEmpty())
                         .ifPresent(exposure -> exposures.put(node.name(), exposure.text()));
@@ -97,19 +99,21 @@ final class StatusProbe implements AutoCloseable {
     private CompletableFuture<Answer> ask(Endpoint endpoint) {
         CompletableFuture<Response> status = send(endpoint, new Request.Status());
         CompletableFuture<Optional<Members>> members =
-                askForMore(endpoint, new Request.Members(), Members.class);
+                askOptional(endpoint, new Request.Members(), Members.class);
         CompletableFuture<Optional<Membership>> membership =
-                askForMore(endpoint, new Request.DescribeMembership(), Membership.class);
+                askOptional(endpoint, new Request.DescribeMembership(), Membership.class);
         CompletableFuture<Optional<ClusterView>> view =
-                askForMore(endpoint, new Request.DescribeCluster(), ClusterView.class);
-        // Afterwards, so that their TLS handshakes do not use up the time of the others.
+                askOptional(endpoint, new Request.DescribeCluster(), ClusterView.class);
+        // Send these after the status, so that their TLS handshakes do not make the other requests
+        // time out.
         CompletableFuture<Optional<NodeInfo>> info =
                 status.thenCompose(
-                        answer -> askForMore(endpoint, new Request.DescribeNode(), NodeInfo.class));
+                        answer ->
+                                askOptional(endpoint, new Request.DescribeNode(), NodeInfo.class));
         CompletableFuture<Optional<Response.Progress>> progress =
                 status.thenCompose(
                         answer ->
-                                askForMore(
+                                askOptional(
                                         endpoint,
                                         new Request.DescribeProgress(),
                                         Response.Progress.class));
@@ -130,8 +134,11 @@ final class StatusProbe implements AutoCloseable {
                         failure -> new Answer.Down(endpoint, NoAnswerException.why(failure)));
     }
 
-    /** Asks for what nodes of older versions do not tell, which is not a failure. */
-    private <T extends Response> CompletableFuture<Optional<T>> askForMore(
+    /**
+     * Sends a best-effort request. Older nodes may not support it, so a failure yields an empty
+     * result.
+     */
+    private <T extends Response> CompletableFuture<Optional<T>> askOptional(
             Endpoint endpoint, Request request, Class<T> expected) {
         return send(endpoint, request)
                 .handle(

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The status of a cluster, by the answers of its nodes. */
+/** The status of a cluster, derived from its nodes' responses. */
 record StatusReport(List<Answer> answers) {
     static final String LEADER = "LEADER";
 
@@ -19,18 +19,18 @@ record StatusReport(List<Answer> answers) {
         answers = List.copyOf(answers);
     }
 
-    /** Returns the report with further answers. */
+    /** Returns a copy with these answers appended. */
     StatusReport with(List<Answer> further) {
         return new StatusReport(Stream.concat(answers.stream(), further.stream()).toList());
     }
 
     /**
-     * Returns the report without the nodes that were asked, do not answer and are no members: a
-     * configuration names removed ones until somebody edits it.
+     * Returns a copy without unreachable non-members. A configuration file lists removed members
+     * until someone edits it.
      */
     StatusReport withoutFormerMembers() {
         LoggedMembers members = membership();
-        if (members.named().isEmpty()) {
+        if (members.replicated().isEmpty()) {
             return this;
         }
         return new StatusReport(
@@ -65,19 +65,19 @@ record StatusReport(List<Answer> answers) {
                 .orElse(List.of(this));
     }
 
-    /** Returns where to ask the members that were not asked yet, as far as that is known. */
-    List<Endpoint> unasked() {
+    /** Returns the endpoints of the known members that have not been queried yet. */
+    List<Endpoint> unqueried() {
         return clusters().stream()
-                .flatMap(cluster -> NamedMembers.newest(cluster.answers()).stream())
-                .flatMap(members -> members.unasked(answers).stream())
+                .flatMap(cluster -> ReplicatedMembers.newest(cluster.answers()).stream())
+                .flatMap(members -> members.unqueried(answers).stream())
                 .distinct()
                 .toList();
     }
 
     /**
-     * Returns the health of the cluster as its leader sees it, or else the follower that names the
-     * leader. Older versions do not tell, so for them the nodes that answer here count as
-     * reachable. Empty without a leader.
+     * Returns the cluster's health according to the leader, or to the follower that reported the
+     * leader. Older versions do not report health; for them, the nodes that responded count as
+     * reachable. Empty if there is no leader.
      */
     Optional<ClusterHealth> health() {
         return leader().flatMap(
@@ -106,20 +106,20 @@ record StatusReport(List<Answer> answers) {
 
     private Optional<List<MemberView>> ownView() {
         return membership()
-                .named()
+                .replicated()
                 .map(
-                        named ->
-                                named.entries().stream()
+                        replicated ->
+                                replicated.entries().stream()
                                         .map(
                                                 member ->
                                                         new MemberView(
                                                                 member,
-                                                                runs(member.addresses().id()),
+                                                                isRunning(member.addresses().id()),
                                                                 ""))
                                         .toList());
     }
 
-    private boolean runs(String id) {
+    private boolean isRunning(String id) {
         return answers.stream()
                 .anyMatch(
                         node ->
@@ -129,9 +129,9 @@ record StatusReport(List<Answer> answers) {
     }
 
     /**
-     * Returns the leader of the highest term that any node knows, if it answers that it leads and
-     * is ready. If it was not asked, the answer of a follower will do. Nodes of several clusters
-     * have no common leader.
+     * Returns the leader of the highest known term, if it confirms that it is the leader and is
+     * ready. If it was not queried, a follower's report is enough. Empty if the nodes belong to
+     * different clusters.
      */
     Optional<Leader> leader() {
         if (split().isPresent()) {
@@ -141,7 +141,7 @@ record StatusReport(List<Answer> answers) {
         List<NodeStatus> current = up().stream().filter(status -> status.term() == term).toList();
         return current.stream()
                 .filter(status -> status.role().equals(LEADER))
-                // After its election it names no leader until it has applied all earlier entries.
+                // A new leader reports no leader id until it has applied all earlier entries.
                 .filter(status -> status.leaderId().equals(status.nodeId()))
                 .findFirst()
                 .or(
@@ -162,7 +162,10 @@ record StatusReport(List<Answer> answers) {
                 .orElse(0);
     }
 
-    /** A node without an id has not answered, and may be the one. */
+    /**
+     * Whether this node was definitely not queried. An unreachable node with an unknown id could be
+     * any node.
+     */
     private boolean wasNotAsked(String id) {
         return !id.isEmpty()
                 && answers.stream()
@@ -199,7 +202,10 @@ record StatusReport(List<Answer> answers) {
                 .toList();
     }
 
-    /** Returns what a node says that holds the log format, unless another has seen it raised. */
+    /**
+     * Returns the details of a node that is holding the log format back, unless another node
+     * reports a higher format.
+     */
     Optional<Response.NodeInfo> pendingUpgrade() {
         List<Response.NodeInfo> nodes =
                 answers().stream()

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Renders a report as text, for people. */
+/** Renders a status report as text. */
 final class StatusText {
     private static final List<String> HEADER =
             List.of(
@@ -65,19 +65,21 @@ final class StatusText {
 
     private List<String> cells(Answer answer) {
         String address = answer.endpoint().address().toString();
-        Optional<String> part = part(answer);
+        Optional<String> membershipLabel = membershipLabel(answer);
         if (answer instanceof Answer.Down down) {
             return List.of(
                     down.name().isEmpty() ? "?" : down.name(),
                     address,
-                    part.map(text -> text + ", ").orElse("") + "UNREACHABLE: " + down.why());
+                    membershipLabel.map(text -> text + ", ").orElse("")
+                            + "UNREACHABLE: "
+                            + down.why());
         }
         Answer.Up up = (Answer.Up) answer;
         NodeStatus status = up.status();
         return List.of(
                 status.nodeId(),
                 address,
-                part.orElse(status.role()),
+                membershipLabel.orElse(status.role()),
                 Long.toString(status.term()),
                 status.leaderId().isEmpty() ? "-" : status.leaderId(),
                 Long.toString(status.appliedIndex()),
@@ -89,8 +91,11 @@ final class StatusText {
                 up.started().map(Instant::toString).orElse("-"));
     }
 
-    /** Returns how the node takes part in the cluster, unless it does so in full. */
-    private Optional<String> part(Answer answer) {
+    /**
+     * Returns the label to show instead of the role for a non-member, or for an awaited or joining
+     * member.
+     */
+    private Optional<String> membershipLabel(Answer answer) {
         if (membership.nonMembers().contains(answer)) {
             return Optional.of(
                     answer instanceof Answer.Up up && up.isNotStarted() ? NOT_ADDED : NON_MEMBER);
@@ -121,9 +126,9 @@ final class StatusText {
                 };
     }
 
-    private static String text(NodeInfo holding) {
+    private static String text(NodeInfo node) {
         return "upgrade pending: the log format is held at %d; \"raft-lock finalize-upgrade\" raises it to %d"
-                .formatted(holding.format(), holding.newestFormat());
+                .formatted(node.format(), node.newestFormat());
     }
 
     private static String text(Leader leader) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.List;
 
-/** Lists what the cluster stores although no session owns it. */
+/** Lists the stored state that no session owns. */
 @Command(
         name = "stored",
         description =
@@ -37,7 +37,7 @@ final class StoredCommand extends LeaderCommand {
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
         String secret = cluster.adminSecretIfAny();
-        String start = fitting("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES);
+        String checkedPrefix = requireMaxBytes("PREFIX", prefix, ProtocolLimits.MAX_NAME_BYTES);
         TextTable table =
                 new TextTable(
                         List.of("NAME", "KIND", "COUNT", "LEFT", "CLIENT"),
@@ -45,7 +45,10 @@ final class StoredCommand extends LeaderCommand {
         return listing.print(
                 "entries",
                 table,
-                (cursor, most) -> page(leader, new Request.ListStored(secret, start, cursor, most)),
+                (cursor, pageSize) ->
+                        page(
+                                leader,
+                                new Request.ListStored(secret, checkedPrefix, cursor, pageSize)),
                 output);
     }
 

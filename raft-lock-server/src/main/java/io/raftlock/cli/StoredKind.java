@@ -14,13 +14,13 @@ final class StoredKind {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
-            converter = Words.class,
-            completionCandidates = Words.class,
+            converter = KindConverter.class,
+            completionCandidates = KindConverter.class,
             description = "Only entries of this kind: ${COMPLETION-CANDIDATES}. Default: all.")
-    private StoredSummary.@Nullable Kind only;
+    private StoredSummary.@Nullable Kind selectedKind;
 
     boolean isAny() {
-        return only == null;
+        return selectedKind == null;
     }
 
     List<StoredSummary> select(List<StoredSummary> entries) {
@@ -28,12 +28,12 @@ final class StoredKind {
     }
 
     boolean includes(StoredSummary entry) {
-        return only == null || entry.kind() == only;
+        return selectedKind == null || entry.kind() == selectedKind;
     }
 
-    /** The kinds, as they are typed. */
-    static final class Words extends WordConverter<StoredSummary.Kind> {
-        Words() {
+    /** Parses kind names. */
+    static final class KindConverter extends WordConverter<StoredSummary.Kind> {
+        KindConverter() {
             super(StoredSummary.Kind.values(), StoredJson::kind);
         }
     }

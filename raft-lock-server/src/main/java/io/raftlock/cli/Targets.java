@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The options that name the nodes to ask, and how to connect to them. */
+/** Options that select the nodes to contact and how to connect to them. */
 final class Targets {
     static final String CA_VARIABLE = "RAFT_LOCK_CA";
     private static final String CERT_VARIABLE = "RAFT_LOCK_CERT";
@@ -35,7 +35,7 @@ final class Targets {
 
     private final Map<String, String> environment;
 
-    /** Read once, as its file may be a pipe. */
+    /** The cached login. The secret file may be a pipe, so it is read only once. */
     private @Nullable Login login;
 
     @ArgGroup private @Nullable Nodes nodes;
@@ -67,7 +67,7 @@ final class Targets {
         this.environment = environment;
     }
 
-    /** Either addresses or a file that has them. */
+    /** Either a list of addresses or a configuration file. */
     private static final class Nodes {
         @Option(
                 names = "--endpoints",
@@ -107,8 +107,8 @@ final class Targets {
     }
 
     /**
-     * Returns what shows that the sender may administer: nothing more for a user, whom a
-     * certificate names too.
+     * Returns the admin secret, or an empty string if a login or a certificate identifies the
+     * caller as a user.
      */
     String adminSecret(@Nullable UserOptions user) {
         return isAnonymous(user) ? adminSecret() : "";
@@ -118,16 +118,19 @@ final class Targets {
         return login(user) == null && certificate() == null;
     }
 
-    /** Returns as whom to ask, or null for nobody in particular. */
+    /** Returns the login to authenticate with, or null if there is none. */
     @Nullable Login login(@Nullable UserOptions user) {
-        // A certificate among the options says who asks, whatever user the environment names.
+        // An explicit --cert overrides a user set in the environment.
         if (login == null && (user != null || certificate == null)) {
             login = (user == null ? new UserOptions() : user).login(this::variable).orElse(null);
         }
         return login;
     }
 
-    /** An empty variable is like none, so that a single command can do without it. */
+    /**
+     * Reads an environment variable. A blank value counts as unset, so that it can be cleared for a
+     * single command.
+     */
     private Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
@@ -144,12 +147,12 @@ final class Targets {
         return file(certificate, CERT_VARIABLE);
     }
 
-    /** Returns new connections to the nodes, for what everybody may ask. */
+    /** Returns a new request sender without a login, for requests that need no rights. */
     NodeCalls calls() {
         return callsAs(null);
     }
 
-    /** Returns new connections to the nodes, on which that user asks. */
+    /** Returns a new request sender that authenticates as the given user. */
     NodeCalls calls(@Nullable UserOptions user) {
         return callsAs(login(user));
     }
@@ -158,47 +161,52 @@ final class Targets {
         if (!isEncrypted()) {
             return new NodeCalls(caller, null, false, false);
         }
-        Path trusted = trusted();
-        Path shown = certificate();
+        Path caFile = caFile();
+        Path certificateFile = certificate();
         try {
             return new NodeCalls(
                     caller,
                     new TlsClient(
-                            trusted == null
+                            caFile == null
                                     ? PeerTrust.ofPlatform()
-                                    : PeerTrust.of(new PemFile(trusted).certificates()),
-                            shown == null ? null : Identity.read(shown, requiredKey())),
+                                    : PeerTrust.of(new PemFile(caFile).certificates()),
+                            certificateFile == null
+                                    ? null
+                                    : Identity.read(certificateFile, requiredKey())),
                     isTlsOptional(),
-                    shown != null);
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(wrong.getMessage()));
+                    certificateFile != null);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
         }
     }
 
-    /** Returns how a client of the nodes encrypts its connections; empty if it does not. */
+    /** Returns the client's TLS options, or empty for plaintext. */
     Optional<TlsOptions> tls() {
         if (!isEncrypted()) {
             return Optional.empty();
         }
-        Path trusted = trusted();
-        Path shown = certificate();
+        Path caFile = caFile();
+        Path certificateFile = certificate();
         TlsOptions options = TlsOptions.defaults();
-        options = trusted == null ? options : options.authority(trusted);
-        return Optional.of(shown == null ? options : options.certificate(shown, requiredKey()));
+        options = caFile == null ? options : options.authority(caFile);
+        return Optional.of(
+                certificateFile == null
+                        ? options
+                        : options.certificate(certificateFile, requiredKey()));
     }
 
     boolean isEncrypted() {
         return authority() != null || certificate() != null || configuredTls().isPresent();
     }
 
-    /** Whether nodes may be asked without TLS if they do not speak it yet. */
+    /** Whether to fall back to plaintext for nodes that do not use TLS yet. */
     boolean isTlsOptional() {
         return configuredTls().filter(tls -> tls.mode() == Tls.Mode.OPTIONAL).isPresent();
     }
 
-    private @Nullable Path trusted() {
-        Path named = authority();
-        return named == null ? configuredTls().map(Tls::authority).orElse(null) : named;
+    private @Nullable Path caFile() {
+        Path path = authority();
+        return path == null ? configuredTls().map(Tls::authority).orElse(null) : path;
     }
 
     private Optional<Tls> configuredTls() {
@@ -206,26 +214,27 @@ final class Targets {
     }
 
     private Path requiredKey() {
-        Path named = file(key, KEY_VARIABLE);
-        if (named == null) {
+        Path path = file(key, KEY_VARIABLE);
+        if (path == null) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--cert needs --key or RAFT_LOCK_KEY, the file with its private key");
         }
-        return named;
+        return path;
     }
 
     /**
      * Returns the secret that the nodes expect from operators.
      *
-     * @throws CommandException if it is not set where it has to be
+     * @throws CommandException if neither the configuration nor the environment has it
      */
     String adminSecret() {
         return findSecret().orElseThrow(this::noSecret);
     }
 
     /**
-     * Returns the secret if there is one at hand, for requests that not all clusters ask it for.
+     * Returns the admin secret if it is available, for requests that require it only on some
+     * clusters.
      */
     String adminSecretIfAny(@Nullable UserOptions user) {
         return isAnonymous(user) ? findSecret().orElse("") : "";
@@ -254,8 +263,8 @@ final class Targets {
         public HostPort convert(String text) {
             try {
                 return HostPort.parse(text.strip());
-            } catch (IllegalArgumentException wrong) {
-                throw new TypeConversionException(wrong.getMessage());
+            } catch (IllegalArgumentException invalid) {
+                throw new TypeConversionException(invalid.getMessage());
             }
         }
     }

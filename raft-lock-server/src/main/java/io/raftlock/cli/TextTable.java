@@ -12,7 +12,10 @@ import java.util.List;
 final class TextTable {
     private static final String GAP = "  ";
 
-    /** Cells of this length always widen their column, and those above the second never do. */
+    /**
+     * Cells up to this length always widen their column; cells longer than {@link #LONG_CELL} never
+     * do.
+     */
     private static final int SHORT_CELL = 32;
 
     private static final int LONG_CELL = 80;
@@ -23,7 +26,9 @@ final class TextTable {
     private boolean isHeaderDrained;
 
     /**
-     * @param numeric titles of the columns that are aligned to the right
+     * Creates an empty table.
+     *
+     * @param numeric the titles of the right-aligned columns
      */
     TextTable(List<String> header, Collection<String> numeric) {
         this.numeric = numeric;

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** Times as an operator types and reads them, in the zone of the given moment. */
+/** Parses and formats times for operators, in the time zone of {@code now}. */
 record TimeText(ZonedDateTime now) {
     private static final DateTimeFormatter FORMAT =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
     /**
-     * Returns the milliseconds since the epoch, above 0.
+     * Parses a time into epoch milliseconds. The result is at least 1.
      *
      * @throws CommandException if the option's text is not a time
      */
@@ -41,7 +41,7 @@ record TimeText(ZonedDateTime now) {
             try {
                 return Math.max(1, form.get().toInstant().toEpochMilli());
             } catch (IllegalArgumentException | DateTimeException | ArithmeticException other) {
-                // The text may have the next form.
+                // Try the next format.
             }
         }
         throw new CommandException(
@@ -51,7 +51,7 @@ record TimeText(ZonedDateTime now) {
                         .formatted(option, PrintableText.quoted(text)));
     }
 
-    /** Returns today's or yesterday's time of day, whichever was last. */
+    /** Returns the most recent occurrence of this time of day, today or yesterday. */
     private ZonedDateTime latest(LocalTime time) {
         ZonedDateTime today = now.with(time);
         return today.isAfter(now) ? now.minusDays(1).with(time) : today;

@@ -5,7 +5,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.ExitCode;
 import io.raftlock.server.config.HostPort;
 
-/** A node has refused a connection because it is not encrypted. Asking again does not help. */
+/** Recognizes and reports a node's refusal of a plaintext connection. Retrying does not help. */
 final class TlsRequired {
     static final String REASON = "requires TLS";
 
@@ -19,7 +19,10 @@ final class TlsRequired {
                         .formatted(node, REASON, Targets.CA_VARIABLE));
     }
 
-    /** Whether a node has refused the greeting for this reason, which has no code of its own. */
+    /**
+     * Whether the node refused Hello because it requires TLS. There is no dedicated error code for
+     * this.
+     */
     static boolean isReasonOf(Response greeting) {
         return greeting instanceof Response.Refused refusal
                 && refusal.code() == ErrorCode.UNSUPPORTED_VERSION

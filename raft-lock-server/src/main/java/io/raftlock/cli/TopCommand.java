@@ -52,10 +52,11 @@ final class TopCommand extends LeaderCommand {
                     ExitCode.CANNOT_START,
                     "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         }
-        String start = fitting("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
+        String checkedPrefix = requireMaxBytes("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
         Response.Busiest busiest =
                 leader.ask(
-                        new Request.ListBusiest(cluster.adminSecretIfAny(), start, by, limit),
+                        new Request.ListBusiest(
+                                cluster.adminSecretIfAny(), checkedPrefix, by, limit),
                         Response.Busiest.class);
         output.print(HistoryJson.busiest(busiest), lines(busiest));
         return ExitCode.OK;

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Runs the common commands against a node in memory, so that {@code scripts/class-data} learns
- * which classes they load. Only that counts, not whether they succeed.
+ * which classes they load. It does not matter whether they succeed.
  */
 final class TrainingRun {
     private static final List<String> COMMANDS =
@@ -37,7 +37,7 @@ final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Takes a directory for its files. */
+    /** Runs the commands. The only argument is a scratch directory. */
     public static void main(String[] args) throws IOException {
         Main.setUpForCommand();
         try (MemoryNode node = new MemoryNode();

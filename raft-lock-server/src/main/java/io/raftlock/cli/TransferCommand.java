@@ -37,16 +37,18 @@ final class TransferCommand extends LeaderCommand {
         String secret = cluster.adminSecret();
         Request transfer =
                 new Request.TransferLeadership(
-                        secret, fitting("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
+                        secret,
+                        requireMaxBytes("ID", successor, ProtocolLimits.MAX_METADATA_BYTES));
         Optional<String> recorded = recordedLeader(leader, secret);
         String before = recorded.isPresent() ? recorded.get() : reportedLeader(leader);
         if (before.equals(successor)) {
             print("unchanged", before, "nothing to do: " + before + " is already the leader");
             return ExitCode.OK;
         }
-        // Answered when the successor leads.
+        // The response arrives once the successor is the leader.
         leader.ask(transfer, Response.Done.class);
-        // Without recorded ids, the successor may be too old to be asked, so its predecessor is.
+        // Without recorded ids, the successor may be too old for these requests, so ask the old
+        // leader.
         Optional<String> next =
                 recorded.isPresent() ? recordedLeader(leader, secret) : Optional.empty();
         String now = next.isPresent() ? next.get() : reportedLeader(leader);
@@ -64,20 +66,22 @@ final class TransferCommand extends LeaderCommand {
     }
 
     /**
-     * Avoids the status, for which a node sums up its whole state. Empty while the cluster records
-     * no ids, because it has a member of version 0.1.
+     * Returns the leader's id from the replicated membership. This avoids a status request, which
+     * makes a node summarize its whole state. Empty while the cluster records no ids, because a
+     * member runs version 0.1.
      */
     private static Optional<String> recordedLeader(LeaderCalls leader, String secret)
             throws InterruptedException {
         // Only the leader answers the first request, and the others go to the same node.
         leader.ask(new Request.ListSessions(secret, "", 1), Response.Sessions.class);
-        String own = leader.ask(new Request.Members(), Response.Members.class).ownAddress();
+        String leaderAddress =
+                leader.ask(new Request.Members(), Response.Members.class).ownAddress();
         return leader
                 .ask(new Request.DescribeMembership(), Response.Membership.class)
                 .members()
                 .stream()
                 .map(Response.Member::addresses)
-                .filter(member -> member.raft().equals(own))
+                .filter(member -> member.raft().equals(leaderAddress))
                 .map(MemberAddresses::id)
                 .findFirst();
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Renders the users and their rights, for people and for programs. */
+/** Renders the users and their rights as a table or as JSON. */
 record UserList(List<User> users) {
 
     static UserList read(LeaderCalls leader, String secret) throws InterruptedException {
@@ -34,7 +34,7 @@ record UserList(List<User> users) {
         }
         TextTable table = new TextTable(List.of("USER", "CREDENTIAL", "MAY"), List.of());
         for (User user : users) {
-            table.add(List.of(user.name(), shown(user), rights(user)));
+            table.add(List.of(user.name(), credentialType(user), rights(user)));
         }
         return table.lines();
     }
@@ -45,13 +45,13 @@ record UserList(List<User> users) {
         for (User user : users) {
             ObjectNode node = root.withArray("users").addObject();
             node.put("name", user.name());
-            node.put("shows", shown(user));
+            node.put("shows", credentialType(user));
             node.set("rights", ClusterJson.rights(user.rights()));
         }
         return root;
     }
 
-    private static String shown(User user) {
+    private static String credentialType(User user) {
         if (user.name().equals("anyone")) {
             return "nothing";
         }

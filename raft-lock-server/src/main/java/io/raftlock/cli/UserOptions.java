@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The options that say as which user to ask. */
+/** Options that select the user to authenticate as. */
 final class UserOptions {
     private static final String USER_VARIABLE = "RAFT_LOCK_USER";
     private static final String FILE_VARIABLE = "RAFT_LOCK_SECRET_FILE";
@@ -33,7 +33,7 @@ final class UserOptions {
     private @Nullable Path secretFile;
 
     /**
-     * Returns name and secret, or empty for nobody in particular.
+     * Returns the user name and secret, or empty if neither is configured.
      *
      * @param variables returns the value of an environment variable
      * @throws CommandException if only one of them is given, or the file has no secret

@@ -44,7 +44,7 @@ final class UsersCommand {
     private static final String PREFIX =
             "Applies to locks whose names start with this prefix. Default: all locks.";
 
-    /** What an operator may allow, as it is typed. */
+    /** The rights, as spelled on the command line. */
     enum RightName {
         inspect(Right.Action.INSPECT),
         acquire(Right.Action.ACQUIRE),
@@ -58,8 +58,8 @@ final class UsersCommand {
         }
     }
 
-    /** A right of a user, as an operator names it. */
-    static final class UsersRight {
+    /** The arguments that specify a user and a right. */
+    static final class RightArguments {
         @Parameters(index = "0", paramLabel = "NAME", description = NAME)
         private String name = "";
 
@@ -79,13 +79,17 @@ final class UsersCommand {
         }
     }
 
-    /** The options of all these commands: which cluster, and as whom. */
-    static final class Leader {
+    /**
+     * The options shared by all subcommands: the cluster, the credentials and the output format.
+     */
+    static final class CommonOptions {
         @Mixin private Output output = new Output();
 
         @Mixin private @Nullable Cluster cluster;
 
-        /** Has the leader make the change, or says why it does not. */
+        /**
+         * Asks the leader to make the change, and throws a {@link CommandException} if it refuses.
+         */
         private void change(UserChange change) throws InterruptedException {
             Cluster nodes = Objects.requireNonNull(cluster);
             String secret = nodes.adminSecret();
@@ -108,9 +112,9 @@ final class UsersCommand {
             description = "Lists the users and their rights.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users list --user ops --secret-file ops.secret")
-    int list(@Mixin Leader leader) throws InterruptedException {
-        UserList list = new UserList(leader.list());
-        leader.output.print(list.json(), list.table());
+    int list(@Mixin CommonOptions options) throws InterruptedException {
+        UserList list = new UserList(options.list());
+        options.output.print(list.json(), list.table());
         return ExitCode.OK;
     }
 
@@ -122,19 +126,19 @@ final class UsersCommand {
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users add billing > billing.secret")
     int add(
-            @Mixin Leader leader,
+            @Mixin CommonOptions options,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Option(
                             names = "--certificate",
                             description =
                                     "The user authenticates with a client certificate that has"
                                             + " this common name, and has no secret.")
-                    boolean isCertified)
+                    boolean usesCertificate)
             throws InterruptedException {
-        boolean hasSecret = !isCertified && !name.equals("anyone");
+        boolean hasSecret = !usesCertificate && !name.equals("anyone");
         String secret = hasSecret ? newSecret() : "";
-        leader.change(new UserChange.Add(name, hasSecret ? Login.hash(secret) : ""));
-        return show(leader, "added", name, secret);
+        options.change(new UserChange.Add(name, hasSecret ? Login.hash(secret) : ""));
+        return show(options, "added", name, secret);
     }
 
     @Command(
@@ -145,23 +149,29 @@ final class UsersCommand {
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users renew billing > billing.secret")
     int renew(
-            @Mixin Leader leader, @Parameters(paramLabel = "NAME", description = NAME) String name)
+            @Mixin CommonOptions options,
+            @Parameters(paramLabel = "NAME", description = NAME) String name)
             throws InterruptedException {
         String secret = newSecret();
-        leader.change(new UserChange.Renew(name, Login.hash(secret)));
-        return show(leader, "renewed the secret of", name, secret);
+        options.change(new UserChange.Renew(name, Login.hash(secret)));
+        return show(options, "renewed the secret of", name, secret);
     }
 
-    /** The secret alone goes to the output, so that it can be sent into a file. */
-    private static int show(Leader leader, String verb, String name, String secret) {
+    /**
+     * Prints the result. In text mode, a new secret is all that goes to standard output, so that it
+     * can be redirected to a file.
+     */
+    private static int show(CommonOptions options, String verb, String name, String secret) {
         String done = verb + " " + PrintableText.quoted(name);
         ObjectNode json = JsonText.object().put("user", name);
         if (secret.isEmpty()) {
-            leader.output.print(json, done);
+            options.output.print(json, done);
         } else {
-            leader.output.err().println(done + "; save the secret, because it is not shown again:");
-            leader.output.print(json.put("secret", secret), secret);
-            if (leader.output.isClosed()) {
+            options.output
+                    .err()
+                    .println(done + "; save the secret, because it is not shown again:");
+            options.output.print(json.put("secret", secret), secret);
+            if (options.output.isClosed()) {
                 throw new CommandException(
                         ExitCode.OUTPUT_CLOSED,
                         "the new secret is in effect, but could not be written: get another one with \"raft-lock users renew %s\""
@@ -183,10 +193,11 @@ final class UsersCommand {
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users remove billing")
     int remove(
-            @Mixin Leader leader, @Parameters(paramLabel = "NAME", description = NAME) String name)
+            @Mixin CommonOptions options,
+            @Parameters(paramLabel = "NAME", description = NAME) String name)
             throws InterruptedException {
-        leader.change(new UserChange.Remove(name));
-        return show(leader, "removed", name, "");
+        options.change(new UserChange.Remove(name));
+        return show(options, "removed", name, "");
     }
 
     @Command(
@@ -197,9 +208,10 @@ final class UsersCommand {
                 "  raft-lock users grant billing acquire orders/",
                 "  raft-lock users grant anyone inspect"
             })
-    int grant(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {
-        leader.change(new UserChange.Grant(its.name, its.right()));
-        return showRights(leader, its.name);
+    int grant(@Mixin CommonOptions options, @Mixin RightArguments arguments)
+            throws InterruptedException {
+        options.change(new UserChange.Grant(arguments.name, arguments.right()));
+        return showRights(options, arguments.name);
     }
 
     @Command(
@@ -209,32 +221,36 @@ final class UsersCommand {
                             + " releases them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users revoke billing acquire orders/")
-    int revoke(@Mixin Leader leader, @Mixin UsersRight its) throws InterruptedException {
+    int revoke(@Mixin CommonOptions options, @Mixin RightArguments arguments)
+            throws InterruptedException {
         boolean isGranted =
-                leader.list().stream()
+                options.list().stream()
                         .anyMatch(
                                 user ->
-                                        user.name().equals(its.name)
-                                                && user.rights().contains(its.right()));
-        leader.change(new UserChange.Revoke(its.name, its.right()));
+                                        user.name().equals(arguments.name)
+                                                && user.rights().contains(arguments.right()));
+        options.change(new UserChange.Revoke(arguments.name, arguments.right()));
         if (!isGranted) {
-            leader.output
+            options.output
                     .err()
                     .printf(
                             "raft-lock: %s did not have this right, so nothing was revoked: the prefix must be exactly as it was granted%n",
-                            PrintableText.quoted(its.name));
-            leader.output.err().flush();
+                            PrintableText.quoted(arguments.name));
+            options.output.err().flush();
         }
-        return showRights(leader, its.name);
+        return showRights(options, arguments.name);
     }
 
-    /** Shows what is left, as a right with another prefix may still allow the same. */
-    private static int showRights(Leader leader, String name) throws InterruptedException {
-        leader.list().stream()
+    /**
+     * Prints the user's current rights, because a right with another prefix may still allow what
+     * was revoked.
+     */
+    private static int showRights(CommonOptions options, String name) throws InterruptedException {
+        options.list().stream()
                 .filter(user -> user.name().equals(name))
                 .forEach(
                         user ->
-                                leader.output.print(
+                                options.output.print(
                                         new UserList(List.of(user)).json(),
                                         PrintableText.quoted(name)
                                                 + " may "

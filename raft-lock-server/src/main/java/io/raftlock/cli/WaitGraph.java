@@ -29,8 +29,8 @@ record WaitGraph(List<LockSummary> locks) {
                         .collect(Collectors.toSet());
         Set<LockName> drawn = new HashSet<>();
         List<String> lines = new ArrayList<>();
-        // Holders that wait for nothing come first: they hold up the rest. Then only cycles are
-        // left.
+        // Start with holders that are not waiting, since they block the rest. Only cycles remain
+        // after them.
         List<LockSummary> roots = new ArrayList<>(locks);
         roots.sort(Comparator.comparing(lock -> isHeldBy(lock, waiting)));
         for (LockSummary root : roots) {
@@ -52,7 +52,8 @@ record WaitGraph(List<LockSummary> locks) {
         List<List<String>> branches = new ArrayList<>();
         for (LockParty waiter : lock.waiters()) {
             List<List<String>> held = new ArrayList<>();
-            // Threads of one client often wait for each other, which leads nowhere new.
+            // Threads of one client often wait for each other, and expanding those waits adds
+            // nothing.
             Set<SessionId> session = Set.of(waiter.session());
             if (!isHeldBy(lock, session)) {
                 for (LockSummary other : locks) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Follows one lock. */
+/** Polls a lock and prints its changes. */
 @Command(
         name = "watch",
         description = {
@@ -21,7 +21,7 @@ import java.time.temporal.ChronoUnit;
         footer = {"  raft-lock watch orders/42", "  raft-lock watch nightly --until-free --json"},
         mixinStandardHelpOptions = true)
 final class WatchCommand extends LeaderCommand {
-    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(10);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
 
     @Parameters(
             paramLabel = "LOCK",
@@ -43,13 +43,13 @@ final class WatchCommand extends LeaderCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
+        if (interval.compareTo(MIN_INTERVAL) < 0) {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "--interval: found %s, expected at least %s"
                             .formatted(
                                     DurationText.format(interval),
-                                    DurationText.format(SHORTEST_INTERVAL)));
+                                    DurationText.format(MIN_INTERVAL)));
         }
         String secret = cluster.adminSecretIfAny();
         LockView view = LockView.askWithStored(leader, secret, name);
@@ -70,7 +70,10 @@ final class WatchCommand extends LeaderCommand {
         }
     }
 
-    /** Outlasts times without a leader, which is when people watch. */
+    /**
+     * Polls until the lock changes. Keeps polling while there is no leader, since that is when
+     * operators tend to watch.
+     */
     private LockView awaitChange(LeaderCalls leader, String secret, LockView shown)
             throws InterruptedException {
         while (true) {

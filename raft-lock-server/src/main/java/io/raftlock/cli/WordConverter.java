@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Converts the words for the constants of an enum, and lists them for help and completion. */
+/** Converts command-line words to enum constants, and lists the words for help and completion. */
 abstract class WordConverter<E> implements ITypeConverter<E>, Iterable<String> {
     private final Map<String, E> byWord = new LinkedHashMap<>();
 

@@ -46,7 +46,7 @@ class OutputFileTest {
         Path file = Files.createFile(folder.resolve("file"));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(before));
         try (OutputFile renewed = draft("key")) {
-            renewed.handOver();
+            renewed.inheritOwner();
             renewed.replace();
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))

@@ -7,16 +7,19 @@ import java.time.Duration;
 
 /**
  * When a job gets SIGTERM and SIGKILL unless its lease is renewed, in hundredths of a second since
- * boot. They are points in time, so a pause on their way to the watchdog cannot postpone them.
+ * boot. They are absolute, so a delay in sending them to the watchdog cannot postpone them.
  */
 record Deadlines(long termCentis, long killCentis) {
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    /** The least time for killed processes to die. */
-    private static final long LEAST_MARGIN_CENTIS = 20;
+    /** The minimum time allowed for killed processes to exit. */
+    private static final long MIN_MARGIN_CENTIS = 20;
 
     /**
-     * @param nowCentis read before {@code remaining}, so that a pause in between errs early
+     * Returns the deadlines for a lease with the given time remaining.
+     *
+     * @param nowCentis the current time, read before {@code remaining} so that a pause in between
+     *     makes the deadlines earlier
      */
     static Deadlines of(long nowCentis, Duration remaining, Duration ttl) {
         long end = nowCentis + centis(remaining);
@@ -24,16 +27,19 @@ record Deadlines(long termCentis, long killCentis) {
     }
 
     /**
-     * Returns the deadlines that follow these. When an operator cuts the lease short, the job gets
-     * nearly all of the grace, which may be less than the usual margin.
+     * Returns updated deadlines. After a forced release, the job gets nearly all of the revocation
+     * grace period, which may be shorter than the usual margin.
      */
     Deadlines next(long nowCentis, Duration remaining, Duration ttl) {
         Deadlines usual = of(nowCentis, remaining, ttl);
-        long kept = Math.min(killCentis, nowCentis + centis(remaining) - LEAST_MARGIN_CENTIS);
+        long kept = Math.min(killCentis, nowCentis + centis(remaining) - MIN_MARGIN_CENTIS);
         return new Deadlines(usual.termCentis, Math.max(usual.killCentis, kept));
     }
 
-    /** Reads the one steady clock that a shell can read too. It counts while the machine sleeps. */
+    /**
+     * Reads the uptime, the only monotonic clock that a shell can also read. It includes time spent
+     * suspended.
+     */
     static long nowCentis() throws IOException {
         String uptime = Files.readString(UPTIME);
         return Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));
@@ -43,7 +49,7 @@ record Deadlines(long termCentis, long killCentis) {
         return time.toMillis() / 10;
     }
 
-    /** Whether the lease has changed, and not only how it was rounded. */
+    /** Whether the kill deadlines differ by more than a rounding error. */
     boolean differFrom(Deadlines other) {
         return Math.abs(killCentis - other.killCentis) > 2;
     }

@@ -16,17 +16,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JVM that was started without {@code scripts/raft-lock}, and so has to catch the signals and
- * start the job itself. It keeps SIGQUIT and SIGUSR2 for its own use, and passes on no descriptor
- * above 2. A shutdown hook would not learn which signal came. {@code sun.misc.Signal} is called by
- * reflection, because the warning of the compiler about it cannot be suppressed.
+ * Job control for a JVM started without {@code scripts/raft-lock}, which must catch signals and
+ * start the job itself. The JVM reserves SIGQUIT and SIGUSR2, and passes on no file descriptor
+ * above 2.
+ *
+ * <p>A shutdown hook cannot tell which signal arrived, so this class uses {@code sun.misc.Signal}.
+ * It does so by reflection, because the compiler's warning cannot be suppressed.
  */
 final class DirectControl implements JobControl {
-    private static final List<String> NAMES = List.of("HUP", "INT", "TERM", "USR1", "WINCH");
+    private static final List<String> SIGNAL_NAMES = List.of("HUP", "INT", "TERM", "USR1", "WINCH");
     private static final int MAX_PENDING = 64;
 
     private final BlockingQueue<PassedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
-    private final Map<Object, Object> before = new HashMap<>();
+    private final Map<Object, Object> previousHandlers = new HashMap<>();
 
     @Override
     public boolean keepsArguments() {
@@ -44,13 +46,13 @@ final class DirectControl implements JobControl {
                                     pending,
                                     "offer",
                                     MethodType.methodType(boolean.class, Object.class));
-            for (String name : NAMES) {
+            for (String name : SIGNAL_NAMES) {
                 Object signal = signalType.getConstructor(String.class).newInstance(name);
                 MethodHandle enqueue =
                         MethodHandles.dropArguments(
                                 offer.bindTo(PassedSignal.valueOf(name)), 0, signalType);
                 Object handler = MethodHandleProxies.asInterfaceInstance(handlerType, enqueue);
-                before.put(signal, handle(signal, handler));
+                previousHandlers.put(signal, handle(signal, handler));
             }
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException(
@@ -58,7 +60,7 @@ final class DirectControl implements JobControl {
         }
     }
 
-    /** Sets a handler, and returns the one before. */
+    /** Installs a handler, and returns the previous one. */
     private static Object handle(Object signal, Object handler)
             throws ReflectiveOperationException {
         return signal.getClass()
@@ -81,15 +83,15 @@ final class DirectControl implements JobControl {
     }
 
     @Override
-    public Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException {
-        return Optional.ofNullable(pending.poll(longest.toNanos(), TimeUnit.NANOSECONDS))
+    public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
+        return Optional.ofNullable(pending.poll(timeout.toNanos(), TimeUnit.NANOSECONDS))
                 .map(signal -> new ReceivedSignal(signal, false));
     }
 
     @Override
     public void close() {
         try {
-            for (Map.Entry<Object, Object> each : before.entrySet()) {
+            for (Map.Entry<Object, Object> each : previousHandlers.entrySet()) {
                 handle(each.getKey(), each.getValue());
             }
         } catch (ReflectiveOperationException failure) {

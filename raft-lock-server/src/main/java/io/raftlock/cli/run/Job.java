@@ -13,11 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * A command and all that it starts: a session of the operating system. That is its process group,
- * and the groups that programs such as {@code timeout} make for their children.
+ * A command and the processes that it starts, tracked as a POSIX session. This covers the command's
+ * process group, and the groups that programs such as {@code timeout} create for their children.
  */
 final class Job {
-    /** Waits for the watchdog's word, so the command never runs unguarded, and ends without it. */
+    /**
+     * A script that waits for the watchdog's start signal and exits if the pipe closes first, so
+     * that the command never runs unguarded.
+     */
     private static final String GATE = "read -r _ <\"$1\" && shift && exec -- \"$@\"";
 
     private final long id;
@@ -25,7 +28,9 @@ final class Job {
     private final CompletableFuture<Integer> exitCode;
 
     /**
-     * @param id of the command's process, and so of the session
+     * Creates a handle for a forked job.
+     *
+     * @param id the command's process id, which is also the POSIX session id
      */
     Job(long id, Runnable killCommand, CompletableFuture<Integer> exitCode) {
         this.id = id;
@@ -34,9 +39,9 @@ final class Job {
     }
 
     /**
-     * Starts it with the input and output of this process.
+     * Forks a job that inherits the standard streams of this process.
      *
-     * @param gate a pipe from which it reads a line before it runs the command
+     * @param gate a pipe from which the job reads a line before it runs the command
      */
     static Job prepare(Path gate, List<String> command, Map<String, String> variables)
             throws IOException {
@@ -51,14 +56,17 @@ final class Job {
                 process.onExit().thenApply(Process::exitValue));
     }
 
-    /** Spells out the UTF-8 bytes, because the JVM would encode a variable for its locale. */
+    /**
+     * Returns an {@code export} statement with the value as escaped UTF-8 bytes, because the JVM
+     * would encode an environment variable in the locale's charset.
+     */
     private static String export(String name, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         return "export %s=$'%s'; "
                 .formatted(name, HexFormat.of().withPrefix("\\x").formatHex(bytes));
     }
 
-    /** Returns a shell that reads no start-up files, and whose id is that of its session. */
+    /** Returns a builder for a shell that leads a new POSIX session and reads no startup files. */
     static ProcessBuilder inNewSession(String script, String name, List<String> arguments) {
         List<String> line =
                 new ArrayList<>(List.of("setsid", "bash", "--norc", "-p", "-c", script, name));
@@ -74,7 +82,7 @@ final class Job {
         return exitCode.isDone();
     }
 
-    /** Returns that of the command; 128 and the number of the signal if one has ended it. */
+    /** Returns the command's exit code, or 128 plus the signal number if a signal killed it. */
     int exitCode() {
         return exitCode.join();
     }
@@ -83,7 +91,10 @@ final class Job {
         return hasCommandEnded() && processes().isEmpty();
     }
 
-    /** Whether a process has moved out of reach of the signals for this service, as snaps do. */
+    /**
+     * Whether a process has moved to another cgroup, as snaps do, where signals sent to this
+     * service do not reach it.
+     */
     boolean hasLeftControlGroup() throws IOException {
         return processes().stream().anyMatch(Job::isInOtherControlGroup);
     }
@@ -97,7 +108,9 @@ final class Job {
         }
     }
 
-    /** Sends SIGKILL to each process. One that is forked meanwhile takes another call. */
+    /**
+     * Sends SIGKILL to each process. A process forked in the meantime survives until the next call.
+     */
     void kill() throws IOException {
         killCommand.run();
         processes().forEach(ProcessHandle::destroyForcibly);

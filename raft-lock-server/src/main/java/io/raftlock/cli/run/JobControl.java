@@ -6,16 +6,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The process that the caller has started: it receives the signals, and provides the job. */
+/** Represents the process that the user started, which receives signals and creates the job. */
 public interface JobControl extends AutoCloseable {
-    /** What that process does. */
+    /** The state of that process. */
     enum State {
         RUNNING,
         PAUSED,
         GONE
     }
 
-    /** Returns the shell of {@code scripts/raft-lock}, or this JVM if it was started without it. */
+    /**
+     * Returns a control backed by the {@code scripts/raft-lock} shell, or by this JVM if it was
+     * started directly.
+     */
     static JobControl open() throws IOException {
         String launcher = System.getProperty(Launcher.PROPERTY);
         return launcher == null ? new DirectControl() : Launcher.connect(launcher);
@@ -24,18 +27,18 @@ public interface JobControl extends AutoCloseable {
     /** Whether the command gets its arguments byte for byte, whatever the locale. */
     boolean keepsArguments();
 
-    /** From now on signals are kept for {@link #awaitSignal}. Before, they end this process. */
+    /** Starts queuing signals for {@link #awaitSignal}. Until then, they terminate this process. */
     void catchSignals();
 
-    Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException;
+    Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException;
 
     State state();
 
     /**
-     * Returns the job, which has not begun yet.
+     * Returns a job that is waiting to start.
      *
-     * @param gate a pipe from which it reads a line before it runs the command
-     * @param command the last arguments of this process
+     * @param gate a pipe from which the job reads a line before it runs the command
+     * @param command the trailing arguments of this process
      */
     Job prepare(Path gate, List<String> command, long token, String lock) throws IOException;
 

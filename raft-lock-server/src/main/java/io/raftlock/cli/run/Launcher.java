@@ -16,31 +16,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The shell of {@code scripts/lib-run.sh}, which stands between the caller and this JVM. It has
- * forked the job already, so that the job inherits all from the caller and nothing from the JVM. It
- * reports {@code signal NAME}, {@code broadcast NAME} and the job's {@code exit CODE} on one pipe,
- * which a thread of this class reads. The job reads its variables from another.
+ * Job control through the {@code scripts/lib-run.sh} shell that wraps this JVM. The shell has
+ * already forked the job, so that it inherits everything from the caller and nothing from the JVM.
+ *
+ * <p>The shell reports {@code signal NAME}, {@code broadcast NAME} and the job's {@code exit CODE}
+ * on one pipe, which a dedicated thread reads. The job reads its variables from a second pipe.
  */
 final class Launcher implements JobControl {
-    /** The ids of the shell and the job, and the descriptors of the two pipes, with commas. */
+    /**
+     * The system property with the process ids of the shell and the job, and the descriptors of the
+     * two pipes, separated by commas.
+     */
     static final String PROPERTY = "raftlock.launcher";
 
     private static final int MAX_PENDING = 64;
 
-    private final long front;
-    private final long job;
+    private final long shellPid;
+    private final long jobPid;
     private final Optional<ProcessHandle> jobHandle;
-    private final String start;
+    private final String startPipe;
     private final BlockingQueue<ReceivedSignal> pending = new ArrayBlockingQueue<>(MAX_PENDING);
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private volatile boolean isCatching;
     private volatile boolean isGone;
 
-    private Launcher(long front, long job, String start) {
-        this.front = front;
-        this.job = job;
-        this.start = start;
-        jobHandle = ProcessHandle.of(job);
+    private Launcher(long shellPid, long jobPid, String startPipe) {
+        this.shellPid = shellPid;
+        this.jobPid = jobPid;
+        this.startPipe = startPipe;
+        jobHandle = ProcessHandle.of(jobPid);
     }
 
     static Launcher connect(String property) throws IOException {
@@ -70,7 +74,7 @@ final class Launcher implements JobControl {
                 }
             }
         } catch (IOException broken) {
-            // The same as its end: nothing more will be reported.
+            // Treat it as end of input: no more events will arrive.
         } finally {
             isGone = true;
             exitCode.complete(PassedSignal.KILLED);
@@ -79,7 +83,7 @@ final class Launcher implements JobControl {
 
     private void received(PassedSignal signal, boolean isBroadcast) {
         if (isCatching) {
-            // Like the kernel, it drops signals that arrive faster than they are taken.
+            // Like the kernel, drop signals that arrive faster than they are consumed.
             boolean unused = pending.offer(new ReceivedSignal(signal, isBroadcast));
         } else if (signal.isFatal()) {
             System.exit(signal.exitCode());
@@ -97,15 +101,15 @@ final class Launcher implements JobControl {
     }
 
     @Override
-    public Optional<ReceivedSignal> awaitSignal(Duration longest) throws InterruptedException {
-        return Optional.ofNullable(pending.poll(longest.toNanos(), TimeUnit.NANOSECONDS));
+    public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
+        return Optional.ofNullable(pending.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     @Override
     public State state() {
-        Optional<ProcessStat> stat = isGone ? Optional.empty() : ProcessStat.of(front);
+        Optional<ProcessStat> stat = isGone ? Optional.empty() : ProcessStat.of(shellPid);
         if (stat.isEmpty() || !stat.get().isAlive()) {
-            // For good, as another process may get its id.
+            // Remember this, because the process id may be reused.
             isGone = true;
             return State.GONE;
         }
@@ -115,19 +119,19 @@ final class Launcher implements JobControl {
     @Override
     public Job prepare(Path gate, List<String> command, long token, String lock)
             throws IOException {
-        String order = command.size() + " " + token + " " + gate + "\n" + lock + "\n";
-        try (OutputStream out = new FileOutputStream(start)) {
-            out.write(order.getBytes(StandardCharsets.UTF_8));
+        String startMessage = command.size() + " " + token + " " + gate + "\n" + lock + "\n";
+        try (OutputStream out = new FileOutputStream(startPipe)) {
+            out.write(startMessage.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            // If somebody has killed the job while it waited, its exit code says so.
-            if (ProcessStat.of(job).filter(ProcessStat::isAlive).isPresent()) {
+            // If the job was killed while it waited, its exit code reports that.
+            if (ProcessStat.of(jobPid).filter(ProcessStat::isAlive).isPresent()) {
                 throw failure;
             }
         }
-        return new Job(job, () -> jobHandle.ifPresent(ProcessHandle::destroyForcibly), exitCode);
+        return new Job(jobPid, () -> jobHandle.ifPresent(ProcessHandle::destroyForcibly), exitCode);
     }
 
-    /** Signals stay caught, so that none keeps the lock from being released. */
+    /** Leaves signals caught, so that none can prevent the release of the lock. */
     @Override
     public void close() {}
 }

@@ -13,18 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Acquires a lock and runs a command under it. The caller frees the lock by closing its client.
+ * Acquires a lock and runs a command under it. The caller releases the lock by closing its client.
  *
- * @param ttl of the client's session
- * @param conflictCode the exit code for a lock that is taken
+ * @param ttl the TTL of the client's session
+ * @param conflictCode the exit code to use if another owner holds the lock
  */
 public record LockedRun(
         Wanted lock, Duration ttl, int conflictCode, JobControl control, RunListener listener) {
 
     /**
-     * Returns the exit code for this process.
+     * Runs the command, and returns the exit code for this process.
      *
-     * @param wait for the lock; null for no limit
+     * @param wait how long to wait for the lock; null for no limit
      * @throws IOException if this machine cannot start or watch processes
      */
     public int run(List<String> command, @Nullable Duration wait)
@@ -32,7 +32,7 @@ public record LockedRun(
         control.catchSignals();
         try (Watchdog watchdog = Watchdog.start()) {
             CompletableFuture<Optional<LockGrant>> acquire = acquire(wait);
-            long runningNanos = System.nanoTime();
+            long lastRunningNanos = System.nanoTime();
             while (true) {
                 Optional<PassedSignal> signal =
                         control.awaitSignal(Supervisor.TICK)
@@ -43,11 +43,11 @@ public record LockedRun(
                     return signal.map(PassedSignal::exitCode).orElse(PassedSignal.KILLED);
                 }
                 if (state == JobControl.State.RUNNING) {
-                    runningNanos = System.nanoTime();
+                    lastRunningNanos = System.nanoTime();
                     if (acquire.isDone() && acquire.join().filter(this::awaitsRenewal).isEmpty()) {
                         return run(command, acquire.join(), watchdog);
                     }
-                } else if (System.nanoTime() - runningNanos > ttl.toNanos()) {
+                } else if (System.nanoTime() - lastRunningNanos > ttl.toNanos()) {
                     return abandon("it was paused for longer than its TTL");
                 }
             }
@@ -73,8 +73,9 @@ public record LockedRun(
     }
 
     /**
-     * Tries before the wait and after it, so that a cluster that does not answer is not taken for a
-     * lock that is held: a try fails then, whereas a wait just ends.
+     * Acquires the lock, with a non-blocking attempt before and after the wait. This distinguishes
+     * an unavailable cluster from a held lock: during an outage such an attempt fails, whereas a
+     * wait simply times out.
      */
     private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
         return lock.within()
@@ -97,7 +98,10 @@ public record LockedRun(
                 : lock.within().apply(Duration.ZERO);
     }
 
-    /** After a failover, so little of the lease may be left that the job would be ended at once. */
+    /**
+     * Whether to wait for a lease renewal before starting. After a failover, so little of the lease
+     * may remain that the job would be terminated at once.
+     */
     private boolean awaitsRenewal(LockGrant grant) {
         return grant.isHeld() && grant.remaining().compareTo(ttl.dividedBy(2)) < 0;
     }

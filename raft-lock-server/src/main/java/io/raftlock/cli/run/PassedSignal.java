@@ -1,6 +1,9 @@
 package io.raftlock.cli.run;
 
-/** The signals that are passed on to a job, with their numbers on Linux. Also in lib-run.sh. */
+/**
+ * The signals that are forwarded to a job, with their Linux numbers. Keep in sync with {@code
+ * lib-run.sh}.
+ */
 enum PassedSignal {
     HUP(1),
     INT(2),
@@ -13,11 +16,11 @@ enum PassedSignal {
     WINCH(28),
     PWR(30);
 
-    /** That of a process that SIGKILL has ended. */
+    /** The exit code of a process killed by SIGKILL. */
     static final int KILLED = 137;
 
-    /** What shells add to the number of a signal. */
-    private static final int SIGNALLED = 128;
+    /** The offset that shells add to a signal number to form an exit code. */
+    private static final int SIGNAL_EXIT_BASE = 128;
 
     private final int number;
 
@@ -25,12 +28,12 @@ enum PassedSignal {
         this.number = number;
     }
 
-    /** Whether it ends a process that does not handle it. */
+    /** Whether the signal terminates a process that does not handle it. */
     boolean isFatal() {
         return this != WINCH;
     }
 
     int exitCode() {
-        return SIGNALLED + number;
+        return SIGNAL_EXIT_BASE + number;
     }
 }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the reports of one signal. A sender reaches processes one after another, so only a moment
- * after the first report is it known whether the job has the signal already. For use by one thread.
+ * Merges duplicate reports of a signal. A broadcast reaches processes one at a time, so it takes a
+ * moment after the first report to learn whether the job also received the signal. For use by one
+ * thread.
  */
 final class PendingSignals {
     /** How long a sender may take to reach every process. */

@@ -6,9 +6,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What {@code /proc/PID/stat} says of a process. */
+/** Selected fields of {@code /proc/PID/stat}. */
 record ProcessStat(char state, long session, long threads) {
-    // Its fields, counted from behind the name.
+    // Field indexes, starting after the command name.
     private static final int STATE = 0;
     private static final int SESSION = 3;
     private static final int THREADS = 17;
@@ -32,7 +32,7 @@ record ProcessStat(char state, long session, long threads) {
         }
     }
 
-    /** The other threads of a process can outlive its first. */
+    /** Whether any thread is alive. Other threads can outlive a zombie main thread. */
     boolean isAlive() {
         return state != 'Z' || threads > 1;
     }

@@ -2,23 +2,23 @@ package io.raftlock.cli.run;
 
 import io.raftlock.client.FencingToken;
 
-/** Hears how a command under a lock gets on. */
+/** Receives the events of a command that runs under a lock. */
 public interface RunListener {
-    /** Somebody else has the lock. */
+    /** Called when another owner holds the lock and the wait begins. */
     void waiting();
 
-    /** The command is about to begin, as that process. */
+    /** Called just before the command starts, with its process id. */
     void started(FencingToken token, long pid);
 
-    /** The command is being ended because it cannot keep the lock. */
+    /** Called when the command is being terminated because it cannot keep the lock. */
     void losing(String why);
 
-    /** The time to wait is over, and the command has not run. */
+    /** Called if the lock was not acquired in time. The command has not run. */
     void notAcquired();
 
-    /** The command has not run, for another reason than a lock that is taken. */
+    /** Called if the command will not run, for a reason other than a held lock. */
     void abandoned(String why);
 
-    /** The command has ended with that exit code, and so have all its processes. */
+    /** Called once the command and all its processes have exited. */
     void ended(int exitCode);
 }

@@ -14,14 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Follows a job from its start until its last process has ended: feeds the lease to the watchdog,
- * passes signals on, and stands in for the watchdog if that fails. For use by one thread.
+ * Supervises a job until its last process has exited: sends lease deadlines to the watchdog,
+ * forwards signals, and kills the job if the watchdog dies. For use by one thread.
  */
 final class Supervisor {
     static final Duration TICK = Duration.ofMillis(20);
 
-    /** The client tells why a lease is cut short a moment after it is. */
-    private static final long REASON_LIMIT_MILLIS = 100;
+    /**
+     * How long to wait for the reason for a shortened lease, which the client reports slightly
+     * later.
+     */
+    private static final long REASON_TIMEOUT_MILLIS = 100;
 
     private final LockGrant grant;
     private final Duration ttl;
@@ -29,17 +32,20 @@ final class Supervisor {
     private final JobControl control;
     private final RunListener listener;
     private final CompletableFuture<LossReason> loss;
-    private final CompletableFuture<String> request;
+    private final CompletableFuture<String> releaseRequest;
     private final PendingSignals signals = new PendingSignals();
     private boolean isLost;
 
-    /** After SIGTERM, its sender decides how long the job's processes may take to end. */
+    /**
+     * Whether SIGTERM was received. Its sender then decides how long the job's processes may take
+     * to exit.
+     */
     private boolean isStopping;
 
     private long commandEndCentis = Long.MAX_VALUE;
 
-    /** When what the command has left behind is killed. */
-    private long leftoversCentis = Long.MAX_VALUE;
+    /** When to kill the processes that outlive the command. */
+    private long killLeftoversCentis = Long.MAX_VALUE;
 
     Supervisor(
             LockGrant grant,
@@ -53,20 +59,22 @@ final class Supervisor {
         this.watchdog = watchdog;
         this.listener = listener;
         loss = grant.lost().toCompletableFuture();
-        request = grant.releaseRequested().toCompletableFuture();
+        releaseRequest = grant.releaseRequested().toCompletableFuture();
     }
 
-    /** Returns the exit code for this process. No process of the job is left by then. */
+    /**
+     * Runs the job until all its processes have exited, and returns the exit code for this process.
+     */
     int run(List<String> command) throws IOException, InterruptedException {
         Job job =
                 control.prepare(watchdog.gate(), command, grant.token().value(), grant.lockName());
         try {
             listener.started(grant.token(), job.id());
-            follow(job);
+            supervise(job);
         } finally {
             job.kill();
             watchdog.killJob();
-            // No limit: the lock must stay held for as long as a process cannot be ended.
+            // No timeout: the lock must stay held for as long as any process survives.
             while (!job.hasEnded()) {
                 job.kill();
                 Thread.sleep(TICK.toMillis());
@@ -81,17 +89,18 @@ final class Supervisor {
     }
 
     /** Returns when the job has ended, or has to be killed. */
-    private void follow(Job job) throws IOException, InterruptedException {
+    private void supervise(Job job) throws IOException, InterruptedException {
         Deadlines sent = Deadlines.of(Deadlines.nowCentis(), grant.remaining(), ttl);
         watchdog.guard(job, sent);
         while (true) {
             forwardSignals(job);
-            // Read first: what ended while the lock is found to be safe has ended under it.
+            // Read this before the lease: if the lease is still valid afterwards, the job ended
+            // under the lock.
             boolean hasEnded = job.hasEnded();
             Deadlines next = sent.next(Deadlines.nowCentis(), grant.remaining(), ttl);
             JobControl.State state = control.state();
             if (state != JobControl.State.RUNNING && next.killCentis() > sent.killCentis()) {
-                // A "run" that is paused or killed renews nothing, whichever process was hit.
+                // Do not extend the deadlines while either process of "run" is paused or dead.
                 next = sent;
             }
             if (state == JobControl.State.GONE) {
@@ -104,16 +113,17 @@ final class Supervisor {
             long now = Deadlines.nowCentis();
             boolean isGuarded = watchdog.isAlive();
             boolean isExpired = now >= next.killCentis() || watchdog.hasExpired();
-            boolean mustDie = !isGuarded || now >= Math.min(next.killCentis(), leftoversCentis);
-            if (mustDie) {
+            boolean mustKill =
+                    !isGuarded || now >= Math.min(next.killCentis(), killLeftoversCentis);
+            if (mustKill) {
                 job.kill();
             }
-            if (!isLost && (isExpired || !isGuarded || request.isDone())) {
+            if (!isLost && (isExpired || !isGuarded || releaseRequest.isDone())) {
                 isLost = true;
                 watchdog.terminate();
                 listener.losing(isGuarded || isExpired ? whyLost() : "its watchdog was killed");
             }
-            if (hasEnded || mustDie) {
+            if (hasEnded || mustKill) {
                 return;
             }
             if (job.hasCommandEnded() && !isStopping) {
@@ -137,29 +147,32 @@ final class Supervisor {
         }
     }
 
-    /** Waits first, because the command may have died of a SIGTERM that is yet to be reported. */
+    /**
+     * Starts the termination grace period of processes that outlive the command. Waits briefly
+     * first, because the command may have died of a SIGTERM that has not been reported yet.
+     */
     private void endLeftovers(long nowCentis, Deadlines deadlines) {
         commandEndCentis = Math.min(commandEndCentis, nowCentis);
-        if (leftoversCentis == Long.MAX_VALUE
+        if (killLeftoversCentis == Long.MAX_VALUE
                 && nowCentis - commandEndCentis >= PendingSignals.SETTLE_CENTIS) {
             watchdog.terminate();
-            leftoversCentis = nowCentis + deadlines.killCentis() - deadlines.termCentis();
+            killLeftoversCentis = nowCentis + deadlines.killCentis() - deadlines.termCentis();
         }
     }
 
     private String whyLost() {
-        CompletableFuture.anyOf(request, loss)
-                .completeOnTimeout("", REASON_LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+        CompletableFuture.anyOf(releaseRequest, loss)
+                .completeOnTimeout("", REASON_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
         LossReason reason =
-                request.isDone() ? LossReason.FORCED : loss.getNow(LossReason.LEASE_RAN_OUT);
-        String given = request.getNow("");
+                releaseRequest.isDone() ? LossReason.FORCED : loss.getNow(LossReason.LEASE_RAN_OUT);
+        String operatorReason = releaseRequest.getNow("");
         return switch (reason) {
             case FORCED ->
                     "an operator is force-releasing it"
-                            + (given.isEmpty()
+                            + (operatorReason.isEmpty()
                                     ? ""
-                                    : " with the reason " + PrintableText.quoted(given));
+                                    : " with the reason " + PrintableText.quoted(operatorReason));
             case LEASE_RAN_OUT -> "its lease was not renewed in time";
             case SESSION_EXPIRED, SESSION_CLOSED, CLIENT_CLOSED -> "its session has ended";
             case MAX_HOLD_REACHED, NO_LONGER_HELD -> "its hold has ended";

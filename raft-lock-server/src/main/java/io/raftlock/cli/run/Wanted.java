@@ -11,7 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a command runs under, a lock or one permit, as the two ways to acquire it. */
+/**
+ * The lock or semaphore permit that a command runs under.
+ *
+ * @param within acquires it with a timeout
+ * @param withoutLimit acquires it without a timeout
+ */
 public record Wanted(
         Function<Duration, CompletableFuture<Optional<LockGrant>>> within,
         Supplier<CompletableFuture<LockGrant>> withoutLimit) {

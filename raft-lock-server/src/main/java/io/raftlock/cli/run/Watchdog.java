@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small process that ends a job by its deadlines, also when this process is paused or dead. It
- * has a session of its own, so what a terminal or a shell sends to this process does not reach it.
- * It reads one order a line, and takes the end of its input for the death of this process. For use
- * by one thread.
+ * A small process that enforces a job's deadlines, even if this process is paused or dead. It runs
+ * in its own POSIX session, so signals that a terminal or shell sends to this process do not reach
+ * it. It reads one instruction per line, and treats end of input as the death of this process. For
+ * use by one thread.
  */
 final class Watchdog implements AutoCloseable {
-    private static final long EXIT_LIMIT_SECONDS = 2;
+    private static final long EXIT_TIMEOUT_SECONDS = 2;
 
     private final Process process;
     private final BufferedReader reports;
@@ -44,17 +44,19 @@ final class Watchdog implements AutoCloseable {
         return watchdog;
     }
 
-    /** Returns the pipe on which a job waits for {@link #guard}. It ends with the watchdog. */
+    /**
+     * Returns the pipe on which a job waits for {@link #guard}. It closes when the watchdog exits.
+     */
     Path gate() {
         return Path.of("/proc/" + process.pid() + "/fd/4");
     }
 
-    /** Lets the job begin. This is the first order. */
+    /** Sets the initial deadlines and lets the job start. This must be the first instruction. */
     void guard(Job job, Deadlines first) {
         send(job.id() + " " + first.termCentis() + " " + first.killCentis());
     }
 
-    /** Once a deadline has passed, later ones are ignored. */
+    /** Updates the deadlines. Has no effect once a deadline has passed. */
     void move(Deadlines next) {
         send("deadlines " + next.termCentis() + " " + next.killCentis());
     }
@@ -68,7 +70,7 @@ final class Watchdog implements AutoCloseable {
         send("terminate");
     }
 
-    /** Whether a deadline has passed. True before the job gets a signal for it. */
+    /** Whether a deadline has passed. Becomes true before the job receives the resulting signal. */
     boolean hasExpired() throws IOException {
         return reports.ready();
     }
@@ -77,19 +79,23 @@ final class Watchdog implements AutoCloseable {
         return process.isAlive();
     }
 
-    private void send(String order) {
+    private void send(String instruction) {
         try {
-            process.getOutputStream().write((order + "\n").getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream()
+                    .write((instruction + "\n").getBytes(StandardCharsets.US_ASCII));
             process.getOutputStream().flush();
         } catch (IOException ended) {
-            // The supervisor learns that from isAlive.
+            // The watchdog has exited, which the supervisor detects with isAlive().
         }
     }
 
-    /** Kills whole process groups, which no fork escapes, and ends. */
+    /**
+     * Tells the watchdog to kill the job and exit. It kills whole process groups, so a concurrent
+     * fork cannot escape.
+     */
     void killJob() throws InterruptedException {
         send("kill");
-        process.waitFor(EXIT_LIMIT_SECONDS, TimeUnit.SECONDS);
+        process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -1,4 +1,7 @@
-/** Runs a command under a lock, and ends its processes before the lock can pass on. Linux only. */
+/**
+ * Runs a command under a lock, and terminates its processes before another owner can acquire the
+ * lock. Linux only.
+ */
 @NullMarked
 package io.raftlock.cli.run;
 

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members that the cluster itself names, with all their addresses. While a member gets another
- * disk or other addresses, it is in the list twice: first as it was, then as it will be.
+ * The replicated membership, with all addresses. While a member's disk or addresses are being
+ * changed, it appears twice: the old entry, then the new one.
  */
-record NamedMembers(long version, List<Member> entries) {
-    NamedMembers {
+record ReplicatedMembers(long version, List<Member> entries) {
+    ReplicatedMembers {
         entries = List.copyOf(entries);
     }
 
     /**
-     * Returns the newest list that a node has; empty if the cluster does not keep one yet. Of
-     * equally new ones it is the leader's, who alone knows which members it waits for.
+     * Returns the newest membership that any node reported, or empty if the cluster does not
+     * replicate it yet. Ties go to the leader, because only it knows which members are awaited.
      */
-    static Optional<NamedMembers> newest(List<Answer> answers) {
+    static Optional<ReplicatedMembers> newest(List<Answer> answers) {
         return answers.stream()
                 .filter(Answer.Up.class::isInstance)
                 .map(Answer.Up.class::cast)
@@ -32,10 +32,10 @@ record NamedMembers(long version, List<Member> entries) {
                 .flatMap(node -> node.membership().stream())
                 .filter(membership -> membership.version() > 0)
                 .reduce((best, next) -> next.version() > best.version() ? next : best)
-                .map(newest -> new NamedMembers(newest.version(), newest.members()));
+                .map(newest -> new ReplicatedMembers(newest.version(), newest.members()));
     }
 
-    /** Returns the ids, each of them once. */
+    /** Returns the distinct member ids. */
     List<String> ids() {
         return entries.stream().map(entry -> entry.addresses().id()).distinct().toList();
     }
@@ -44,13 +44,13 @@ record NamedMembers(long version, List<Member> entries) {
         return entries.stream().filter(entry -> entry.addresses().id().equals(id)).toList();
     }
 
-    /** Returns how far the member takes part now; empty if there is none with that id. */
+    /** Returns the member's current state, or empty if no member has that id. */
     Optional<MemberState> stateOf(String id) {
         return entriesOf(id).stream().map(Member::state).findFirst();
     }
 
     /**
-     * Returns where the member is, or will be after the change.
+     * Returns the member's addresses, preferring the new ones during a change.
      *
      * @throws CommandException if there is no member with that id
      */
@@ -74,21 +74,25 @@ record NamedMembers(long version, List<Member> entries) {
     }
 
     /**
-     * A node that answers tells its id and its raft address, and may have been asked at another
-     * address than the cluster names. For any other, the address at which it was asked decides.
+     * Whether the queried node is this member. A node that responded is matched by its id and raft
+     * address, because it may have been reached at an address other than the advertised one. Any
+     * other node is matched by the address that was queried.
      */
     private boolean isSame(MemberAddresses member, Answer node) {
         if (node instanceof Answer.Up up) {
             return member.id().equals(node.name())
                     && (node.raftAddress().isEmpty()
                             || member.raft().equals(node.raftAddress())
-                            || isBalanced(up));
+                            || isBehindLoadBalancer(up));
         }
         return clientAddress(member).equals(node.endpoint().address());
     }
 
-    /** Behind a load balancer, one member may tell its id and another its raft address. */
-    private boolean isBalanced(Answer.Up node) {
+    /**
+     * Whether the node's id and raft address came from different members, as can happen behind a
+     * load balancer.
+     */
+    private boolean isBehindLoadBalancer(Answer.Up node) {
         return !node.isNotStarted()
                 && entries.stream()
                         .map(Member::addresses)
@@ -98,8 +102,8 @@ record NamedMembers(long version, List<Member> entries) {
                                                 && other.raft().equals(node.raftAddress()));
     }
 
-    /** Returns where to ask the members that were not asked yet. */
-    List<Endpoint> unasked(List<Answer> answers) {
+    /** Returns the endpoints of the members that have not been queried yet. */
+    List<Endpoint> unqueried(List<Answer> answers) {
         return entries.stream()
                 .filter(entry -> answers.stream().noneMatch(node -> wasAsked(entry, node)))
                 .map(Member::addresses)
