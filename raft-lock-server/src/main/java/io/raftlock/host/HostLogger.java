@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One of the program's loggers, without what only developers of the engine need. */
+/**
+ * Forwards to a logger of the host application, dropping messages that only the engine's developers
+ * need.
+ */
 final class HostLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
 
-    /** Least level by the beginning of the logger's name; none for nothing at all. */
-    private static final Map<String, Optional<Level>> LEAST =
+    /** The minimum level by logger name prefix. An empty value disables the logger. */
+    private static final Map<String, Optional<Level>> MIN_LEVELS =
             Map.of(
                     "com.alipay.sofa.jraft.core.Replicator", Optional.empty(),
                     "com.alipay.sofa.jraft.rpc.impl.AbstractClientService", Optional.empty(),
@@ -29,16 +32,16 @@ final class HostLogger extends LegacyAbstractLogger {
                     "com.alipay", Optional.of(Level.WARN),
                     "io.netty", Optional.of(Level.WARN));
 
-    private final transient Logger program;
+    private final transient Logger delegate;
     private final transient ElectionNoise noise;
-    private final int least;
+    private final int minLevel;
 
-    HostLogger(Logger program, ElectionNoise noise) {
-        this.name = program.getName();
-        this.program = program;
+    HostLogger(Logger delegate, ElectionNoise noise) {
+        this.name = delegate.getName();
+        this.delegate = delegate;
         this.noise = noise;
-        this.least =
-                LEAST.entrySet().stream()
+        this.minLevel =
+                MIN_LEVELS.entrySet().stream()
                         .filter(each -> name.startsWith(each.getKey()))
                         .max(Map.Entry.comparingByKey())
                         .map(each -> each.getValue().map(Level::toInt).orElse(Integer.MAX_VALUE))
@@ -46,7 +49,7 @@ final class HostLogger extends LegacyAbstractLogger {
     }
 
     private boolean isEnabled(Level level) {
-        return level.toInt() >= least && program.isEnabledForLevel(level);
+        return level.toInt() >= minLevel && delegate.isEnabledForLevel(level);
     }
 
     @Override
@@ -88,7 +91,7 @@ final class HostLogger extends LegacyAbstractLogger {
                 isWarning && noise.contains(name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
             LogQueue.SHARED.submit(
-                    name, isWarning, () -> program.atLevel(level).setCause(thrown).log(text));
+                    name, isWarning, () -> delegate.atLevel(level).setCause(thrown).log(text));
         }
     }
 

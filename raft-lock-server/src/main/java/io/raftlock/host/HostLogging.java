@@ -14,20 +14,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Logs through the program's SLF4J, and leaves out what {@code logback.xml} does in a process of
- * the node's own. The node's class loader has its own copy of {@link org.slf4j.LoggerFactory},
- * which finds this class by its name in {@code META-INF/services}; the program's is that of the
- * parent.
+ * Logs through the host application's SLF4J, with the filtering that {@code logback.xml} applies to
+ * a standalone node. The node's class loader has its own copy of {@link org.slf4j.LoggerFactory},
+ * which finds this class through {@code META-INF/services}. The application's copy comes from the
+ * parent class loader.
  */
 public final class HostLogging implements SLF4JServiceProvider {
     private final ConcurrentMap<String, Logger> loggers = new ConcurrentHashMap<>();
     private final ElectionNoise noise = new ElectionNoise();
-    private @Nullable ILoggerFactory program;
+    private @Nullable ILoggerFactory hostFactory;
 
     @Override
     public void initialize() {
         try {
-            program =
+            hostFactory =
                     (ILoggerFactory)
                             HostLogging.class
                                     .getClassLoader()
@@ -47,10 +47,10 @@ public final class HostLogging implements SLF4JServiceProvider {
     }
 
     private Logger logger(String name) {
-        if (program == null) {
+        if (hostFactory == null) {
             throw new IllegalStateException("not initialized");
         }
-        return new HostLogger(program.getLogger(name), noise);
+        return new HostLogger(hostFactory.getLogger(name), noise);
     }
 
     @Override
@@ -58,7 +58,7 @@ public final class HostLogging implements SLF4JServiceProvider {
         return new BasicMarkerFactory();
     }
 
-    /** None: the program's own is in place already. */
+    /** Returns null, because the application's adapter is already installed. */
     @Override
     public @Nullable MDCAdapter getMDCAdapter() {
         return null;

@@ -23,56 +23,58 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * A node in the process of another program. If it cannot go on, it ends itself and tells the
- * program, whose process goes on. The program sees this class by reflection alone, so all types
- * here are the JDK's.
+ * A node embedded in another application's process. After a fatal error, it stops and notifies the
+ * application, which keeps running. The application calls this class only by reflection, so its
+ * public methods take and return no other raft-lock types.
  */
 public final class HostedNode {
     private static final Logger LOG = LoggerFactory.getLogger(HostedNode.class);
 
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeConfig config;
     private final boolean isTemporary;
-    private final BiConsumer<String, Throwable> failed;
-    private final Thread starting = daemon("raft-lock-start", this::run);
+    private final BiConsumer<String, Throwable> onFailure;
+    private final Thread startupThread = daemon("raft-lock-start", this::run);
 
-    /** Completed when the node runs, or its start has failed. */
+    /** Completes when the node is running or has failed to start. */
     private final CompletableFuture<RaftLockServer> running = new CompletableFuture<>();
 
-    /** Completed as soon as the start waits for other members, or has ended. */
-    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    /** Completes when startup finishes, fails or begins to wait for other members. */
+    private final CompletableFuture<Void> startedOrWaiting = new CompletableFuture<>();
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     private volatile boolean isClosed;
 
-    /** Why the node has ended or is about to; empty before that. */
-    private volatile String end = "";
+    /** Why the node has stopped or is stopping; empty until then. */
+    private volatile String stopReason = "";
 
     private HostedNode(
-            NodeConfig config, boolean isTemporary, BiConsumer<String, Throwable> failed) {
+            NodeConfig config, boolean isTemporary, BiConsumer<String, Throwable> onFailure) {
         this.config = config;
         this.isTemporary = isTemporary;
-        this.failed = failed;
+        this.onFailure = onFailure;
     }
 
     /**
-     * Starts a node. Returns when it runs, or when it waits for others to form a new cluster: the
-     * program must not wait for them, since they may be started after it.
+     * Starts a node. Returns once it is running or is waiting for others to form a new cluster. The
+     * application must not block on the others, since they may be started after it.
      *
-     * @param options as {@link ConfigOptions} reads them
+     * @param options the configuration, in the form that {@link ConfigOptions} reads
      * @param isTemporary whether its tokens start above those of all earlier clusters
-     * @param failed told what has happened, once, if the node has ended by itself
+     * @param onFailure called once, with a message and the cause, if the node stops on its own
      * @throws IllegalArgumentException if an option is unknown, missing or malformed
      * @throws Exception if the node cannot start; the message says why, and what to do
      */
     public static HostedNode start(
-            Map<String, String> options, boolean isTemporary, BiConsumer<String, Throwable> failed)
+            Map<String, String> options,
+            boolean isTemporary,
+            BiConsumer<String, Throwable> onFailure)
             throws Exception {
         NodeConfig config = read(options);
         Preflight.check(config);
-        HostedNode node = new HostedNode(config, isTemporary, failed);
+        HostedNode node = new HostedNode(config, isTemporary, onFailure);
         node.start();
         return node;
     }
@@ -86,9 +88,9 @@ public final class HostedNode {
     }
 
     private void start() throws Exception {
-        starting.start();
+        startupThread.start();
         try {
-            begun.get();
+            startedOrWaiting.get();
         } catch (ExecutionException failure) {
             throw failure.getCause() instanceof Exception cause ? cause : failure;
         } catch (InterruptedException interrupted) {
@@ -106,11 +108,11 @@ public final class HostedNode {
                 }
             }
             running.complete(RaftLockServer.startEmbedded(config, new Events()));
-            begun.complete(null);
+            startedOrWaiting.complete(null);
         } catch (NodeStartException | RuntimeException | Error failure) {
             running.completeExceptionally(failure);
-            if (!begun.completeExceptionally(failure) && !isClosed) {
-                tell(String.valueOf(failure.getMessage()), failure);
+            if (!startedOrWaiting.completeExceptionally(failure) && !isClosed) {
+                reportFailure(String.valueOf(failure.getMessage()), failure);
             }
         }
     }
@@ -118,20 +120,20 @@ public final class HostedNode {
     private final class Events implements FatalHandler {
         @Override
         public void waiting() {
-            begun.complete(null);
+            startedOrWaiting.complete(null);
         }
 
-        /** Ends the node on a thread of its own, as the caller is one of the node's. */
+        /** Stops the node on a new thread, because the caller is one of the node's own threads. */
         @Override
-        public void fatal(String what, Throwable cause) {
+        public void fatal(String message, Throwable cause) {
             if (hasFailed.compareAndSet(false, true)) {
-                end = "has failed: " + what;
-                daemon("raft-lock-end", () -> end(what, cause)).start();
+                stopReason = "has failed: " + message;
+                daemon("raft-lock-end", () -> stopAfterFailure(message, cause)).start();
             }
         }
     }
 
-    private void end(String what, Throwable cause) {
+    private void stopAfterFailure(String message, Throwable cause) {
         try {
             RaftLockServer node = running.join();
             if (cause instanceof NodeRemovedException) {
@@ -140,34 +142,34 @@ public final class HostedNode {
                 node.abort();
             }
         } catch (CompletionException notStarted) {
-            // The start says why.
+            // The startup thread reports this failure.
             return;
         }
         if (!isClosed) {
-            tell(what, cause);
+            reportFailure(message, cause);
         }
     }
 
-    private void tell(String what, Throwable cause) {
-        end = "has failed: " + what;
+    private void reportFailure(String message, Throwable cause) {
+        stopReason = "has failed: " + message;
         LOG.error(
                 "node {} has stopped after a fatal error: {}",
                 config.server().nodeId(),
-                what,
+                message,
                 cause);
         LogQueue.SHARED.flush();
-        failed.accept(what, cause);
+        onFailure.accept(message, cause);
     }
 
     /** Returns whether the node leads or follows a leader. */
     public boolean isServing() {
-        return end.isEmpty() && isRunning() && running.join().health().isServing();
+        return stopReason.isEmpty() && isRunning() && running.join().health().isServing();
     }
 
-    /** Returns one line on what the node does. */
+    /** Returns a one-line description of the node's state. */
     public String status() {
-        if (!end.isEmpty()) {
-            return config.server().nodeId() + ' ' + end;
+        if (!stopReason.isEmpty()) {
+            return config.server().nodeId() + ' ' + stopReason;
         }
         return isRunning()
                 ? running.join().health().text()
@@ -179,16 +181,16 @@ public final class HostedNode {
     }
 
     /**
-     * Stops the node as {@link RaftLockServer#close} does. Waits no longer than ten seconds: a node
-     * whose disk blocks it may need more.
+     * Stops the node as {@link RaftLockServer#close} does. Waits at most ten seconds, so a node
+     * blocked on its disk may still be stopping when this returns.
      */
     public void close() {
         isClosed = true;
-        end = end.isEmpty() ? "has stopped" : end;
+        stopReason = stopReason.isEmpty() ? "has stopped" : stopReason;
         Thread stopping = daemon("raft-lock-stop", this::stop);
         stopping.start();
         try {
-            stopping.join(STOP_LIMIT.toMillis());
+            stopping.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -203,7 +205,7 @@ public final class HostedNode {
     private void stop() {
         if (!running.isDone()) {
             // Ends the wait for other members.
-            starting.interrupt();
+            startupThread.interrupt();
         }
         try {
             running.join().close();
@@ -215,7 +217,7 @@ public final class HostedNode {
     private static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        // The engine finds its services with it, and so do the threads that it starts.
+        // The engine, and the threads that it starts, load services through this class loader.
         thread.setContextClassLoader(HostedNode.class.getClassLoader());
         return thread;
     }

@@ -1,4 +1,4 @@
-/** A node as a part of another program, which loads it with a class loader of its own. */
+/** Runs a node inside another application, which loads it with a separate class loader. */
 @NullMarked
 package io.raftlock.host;
 

@@ -20,7 +20,7 @@ public final class ClusterJson {
         return json;
     }
 
-    /** Returns the members, each with whether the node that saw them reaches it. */
+    /** Returns the members, each with its reachability from the reporting node. */
     public static ArrayNode memberViews(List<Response.MemberView> members) {
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         members.forEach(view -> add(json, view.member()).put("reachable", view.isReachable()));

@@ -62,7 +62,7 @@ public final class HistoryJson {
                 .put("message", hold.outcome().text());
     }
 
-    /** Returns a sentence on what is missing, with times in the given format. */
+    /** Describes a gap in the history, with times in the given format. */
     public static String explain(HistoryGap gap, LongFunction<String> time) {
         String to = gap.toMillis() == 0 ? "an unknown time" : time.apply(gap.toMillis());
         String period =

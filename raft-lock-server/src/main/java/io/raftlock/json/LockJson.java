@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Locks as JSON. Tokens are text, and times are durations: only nodes know the cluster clock. */
+/**
+ * Locks as JSON. Tokens are strings, and times are durations: only nodes know the cluster clock.
+ */
 public final class LockJson {
     private LockJson() {}
 
@@ -24,7 +26,7 @@ public final class LockJson {
         return lock(unused, 0).putNull("kind");
     }
 
-    /** Returns a lock that was asked for by its name. */
+    /** Returns the details of a lock that was looked up by name. */
     public static ObjectNode lock(LockName name, Response.LockDetails lock) {
         LockMode.Kind kind = lock.lockKind();
         ObjectNode json =
@@ -43,7 +45,7 @@ public final class LockJson {
         return json;
     }
 
-    /** Returns a lock of a list that was made at that time of the cluster clock. */
+    /** Returns a lock's summary, with durations relative to cluster time {@code clockMillis}. */
     public static ObjectNode lock(LockSummary lock, long clockMillis) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("name", lock.name().value());

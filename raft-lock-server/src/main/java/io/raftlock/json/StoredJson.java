@@ -11,7 +11,9 @@ import java.util.Locale;
 public final class StoredJson {
     private StoredJson() {}
 
-    /** Returns an entry of a list that was made at that time of the cluster clock. */
+    /**
+     * Returns a stored entry, with its remaining time relative to cluster time {@code clockMillis}.
+     */
     public static ObjectNode entry(StoredSummary entry, long clockMillis) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("name", entry.name().value());

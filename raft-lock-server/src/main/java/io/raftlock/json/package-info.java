@@ -1,4 +1,4 @@
-/** Answers of the protocol as JSON, the same for the HTTP API and the command line. */
+/** JSON representations of protocol responses, shared by the HTTP API and the command line. */
 @NullMarked
 package io.raftlock.json;
 
