@@ -2,9 +2,7 @@ package io.raftlock.server.redis;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Bounds the commands of all connections that wait for their replies. Bytes are those of the heap.
- */
+/** Limits the commands that await replies, per connection and in total. Sizes are in heap bytes. */
 final class Backlog {
     static final int MAX_COMMANDS_PER_CONNECTION = 4_096;
     private static final int MAX_BYTES_PER_CONNECTION = 4 << 20;
@@ -15,7 +13,7 @@ final class Backlog {
      */
     private static final int RESERVED_BYTES = 64 << 10;
 
-    /** The objects of a command, and of each of its words. */
+    /** The heap overhead of a command. Each word adds {@link #WORD_BYTES}. */
     private static final int COMMAND_BYTES = 256;
 
     private static final int WORD_BYTES = 48;
@@ -57,7 +55,7 @@ final class Backlog {
             return null;
         }
 
-        /** Takes back a command that was added; size 0 stands for none. */
+        /** Releases a command's share of the backlog. Does nothing if the size is 0. */
         void remove(int size) {
             commands -= size == 0 ? 0 : 1;
             bytes -= size;

@@ -22,25 +22,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One way through a command or script: what it assumes about the keys, and what it would change.
- * Methods in the past tense are about the keys before any change. A test that is still open is
- * assumed to be true, and its opposite is left to another branch.
+ * One execution path through a command or script: what it assumes about the keys, and what it would
+ * change. Methods named in the past tense describe the keys before any change. An undecided test is
+ * assumed to be true, and another branch explores the opposite result.
  */
 final class Branch {
     private static final long NO_KEY = -2;
-    private static final long FOR_EVER = -1;
+    private static final long PERSISTENT = -1;
 
-    private final Questions questions;
+    private final PlanContext context;
     private final List<Guard> alternatives = new ArrayList<>(2);
 
-    /** By key, the net effect of all its writes so far. */
+    /** The net effect of the writes so far, by key index. */
     private final @Nullable Change[] changes = new Change[KeyTransaction.MAX_KEYS];
 
     private final Map<String, Integer> keysByWord = new HashMap<>(2);
     private Guard assumed;
 
-    Branch(Questions questions, Guard assumed) {
-        this.questions = questions;
+    Branch(PlanContext context, Guard assumed) {
+        this.context = context;
         this.assumed = assumed;
     }
 
@@ -48,7 +48,7 @@ final class Branch {
         return assumed;
     }
 
-    /** Returns where other branches begin. */
+    /** Returns the initial assumptions of the branches that fork from this one. */
     List<Guard> alternatives() {
         return alternatives;
     }
@@ -65,19 +65,19 @@ final class Branch {
 
     int key(String word) {
         // Decoding costs as much as many steps of a script, so it is done once per word.
-        return keysByWord.computeIfAbsent(word, unknown -> key(questions.names().of(word)));
+        return keysByWord.computeIfAbsent(word, unknown -> key(context.names().of(word)));
     }
 
     int key(LockName name) {
-        return questions.key(name);
+        return context.key(name);
     }
 
     int database() {
-        return questions.names().database();
+        return context.names().database();
     }
 
     void spend(int steps) {
-        questions.spend(steps);
+        context.spend(steps);
     }
 
     // -- before any change
@@ -107,17 +107,20 @@ final class Branch {
         return version.token() == 0 ? existed(key) && !wasKey(key) : assume(version.toTest(key));
     }
 
-    /** A key that exists has at least one millisecond left. */
-    boolean hadLessLeft(int key, long millis) {
+    /**
+     * Whether the key had less than {@code millis} left. A key that exists has at least one
+     * millisecond left.
+     */
+    boolean hadTtlBelow(int key, long millis) {
         return millis > 1 && assume(new Test(key, Check.TTL_BELOW, NO_VALUE, millis));
     }
 
     private boolean assume(Test test) {
-        Boolean known = questions.follows(test, assumed);
+        Boolean known = context.impliedResult(test, assumed);
         if (known != null) {
             return known;
         }
-        long bit = questions.bitOf(test);
+        long bit = context.bitOf(test);
         alternatives.add(new Guard(assumed.ifTrue(), assumed.ifFalse() | bit));
         assumed = new Guard(assumed.ifTrue() | bit, assumed.ifFalse());
         return true;
@@ -130,7 +133,7 @@ final class Branch {
         return change == null ? existed(key) : change.action() != Action.DELETE;
     }
 
-    /** Whether the name is a key, which alone this port may change. */
+    /** Whether the name is a Redis key. This port may not change other locks. */
     boolean isKey(int key) {
         return changes[key] == null ? wasKey(key) : exists(key);
     }
@@ -139,10 +142,10 @@ final class Branch {
     boolean knowsHolder(int key) {
         Change change = changes[key];
         return (change != null && (hasNewValue(change) || change.action() == Action.DELETE))
-                || questions.showsHolder(key, assumed);
+                || context.identifiesHolder(key, assumed);
     }
 
-    /** Returns what GET does. */
+    /** Returns the result of GET. */
     Object value(int key) {
         Change change = changes[key];
         if (change != null && change.action() == Action.DELETE) {
@@ -157,23 +160,23 @@ final class Branch {
         return change.action() == Action.TAKE || change.action() == Action.REPLACE;
     }
 
-    /** Returns what PTTL or TTL does. */
+    /** Returns the result of PTTL or TTL. */
     Object ttl(int key, long unitMillis) {
         Change change = changes[key];
         if (!exists(key)) {
             return (double) NO_KEY;
         }
         if (change == null) {
-            return hadLessLeft(key, Long.MAX_VALUE)
+            return hadTtlBelow(key, Long.MAX_VALUE)
                     ? new Ttl(key, 0, unitMillis)
-                    : (Object) (double) FOR_EVER;
+                    : (Object) (double) PERSISTENT;
         }
         if (change.action() == Action.PROLONG) {
             return new Ttl(key, change.millis(), unitMillis);
         }
         return (double)
                 (change.millis() == NO_EXPIRY
-                        ? FOR_EVER
+                        ? PERSISTENT
                         : new Ttl(key, 0, unitMillis).of(change.millis()));
     }
 
@@ -196,7 +199,7 @@ final class Branch {
                         : new Change(key, Action.EXPIRE, NO_VALUE, millis);
     }
 
-    /** Sets the expiry of a key to what it had left, and more. */
+    /** Extends a key's remaining time. */
     void prolong(int key, Ttl ttl) {
         Change before = changes[key];
         if (ttl.key() != key

@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Understands the commands of one connection, and keeps what they set for it. */
+/** Parses one connection's commands into tasks, and holds the connection's settings. */
 final class Commands {
-    /** The first version with IFEQ in SET and DELEX. Libraries choose their commands by it. */
+    /**
+     * The first version with IFEQ in SET and DELEX. Libraries choose commands based on the reported
+     * version.
+     */
     private static final String REDIS_VERSION = "8.4.0";
 
     private static final String INFO =
@@ -48,7 +51,7 @@ final class Commands {
             Sentinel.Service service,
             int databases) {}
 
-    /** What the port learns about a connection. */
+    /** Notifies the listener of changes in a connection's state. */
     interface Events {
         /** The leader has accepted the caller. */
         void identified();
@@ -66,7 +69,7 @@ final class Commands {
     private Reply name = Reply.NIL;
     private KeyNames names = KeyNames.DEFAULT;
     private boolean hasQuit;
-    private boolean hasGone;
+    private boolean isInputClosed;
     private boolean isIdentified;
     private @Nullable QueuedAcquire acquire;
 
@@ -88,34 +91,37 @@ final class Commands {
         return caller.host();
     }
 
-    /** Returns a message for the connection's subscriptions, or null. */
-    @Nullable Reply news(HostPort master) {
-        return sentinel.news(master);
+    /** Returns a {@code +switch-master} message for this connection, or null if none is due. */
+    @Nullable Reply switchMessage(HostPort master) {
+        return sentinel.switchMessage(master);
     }
 
-    /** The next command could not be read. */
-    void missed() {
-        multi.missed();
+    /** Records that a command could not be read. */
+    void markUnreadable() {
+        multi.markUnreadable();
     }
 
     boolean hasQuit() {
         return hasQuit;
     }
 
-    /** The client has gone, or sends nothing more: no acquire waits from now on. */
+    /**
+     * Cancels the current wait and prevents new ones, because the client has closed its side of the
+     * connection.
+     */
     void abandonWaits() {
-        hasGone = true;
+        isInputClosed = true;
         if (acquire != null) {
             acquire.abandon();
         }
     }
 
     /**
-     * Understands the next command. To be called in their order.
+     * Parses the next command. Must be called in arrival order.
      *
-     * @throws Refusal if it is invalid or not served
+     * @throws Refusal if the command is invalid or unsupported
      */
-    Task understand(List<String> words) {
+    Task parse(List<String> words) {
         String command = Words.upper(words.get(0));
         if (multi.isOpen() && !ENDS_MULTI.contains(command)) {
             return Task.done(multi.queue(command, words));
@@ -233,7 +239,7 @@ final class Commands {
         return Task.alone(
                 () -> {
                     acquire = next;
-                    if (hasGone) {
+                    if (isInputClosed) {
                         next.abandon();
                     }
                     return next.run(caller, this::accepted);
@@ -258,10 +264,12 @@ final class Commands {
                         "ERR syntax error: HELLO takes AUTH user secret and SETNAME name");
             }
         }
-        Login shown = login;
+        Login credentials = login;
         return Task.alone(
                 () ->
-                        (shown == null ? CompletableFuture.completedFuture(Reply.OK) : logIn(shown))
+                        (credentials == null
+                                        ? CompletableFuture.completedFuture(Reply.OK)
+                                        : logIn(credentials))
                                 .thenApply(accepted -> greet(Integer.parseInt(wanted))));
     }
 
@@ -305,7 +313,10 @@ final class Commands {
                         });
     }
 
-    /** Load balancers check with it, so a node without a leader does not pass. */
+    /**
+     * Handles PING. Load balancers use it as a health check, so it fails on a node without a
+     * leader.
+     */
     private Task ping(List<String> words) {
         Words.requireCount(words, 1, 2);
         if (sentinel.isSubscribed() && version == 2) {

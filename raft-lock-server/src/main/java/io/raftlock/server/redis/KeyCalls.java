@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
- * What a command on keys does in one branch, from a client or from a script. Its result is the
- * value that a script would get.
+ * Evaluates a key command, from a client or a script, in one branch. The result is the value that a
+ * script would receive.
  */
 final class KeyCalls {
     private static final Set<String> COMMANDS =
@@ -24,7 +24,10 @@ final class KeyCalls {
                     "SET", "SETNX", "GET", "MGET", "EXISTS", "TTL", "PTTL", "EXPIRE", "PEXPIRE",
                     "DEL", "UNLINK", "DELEX", "GETDEL");
 
-    /** These make a lock only together with other commands, in a script or a transaction. */
+    /**
+     * Commands that are useful for locking only in combination with others, in a script or a
+     * transaction.
+     */
     private static final Set<String> ONLY_IN_SCRIPTS =
             Set.of("SETEX", "PSETEX", "MSET", "MSETNX", "GETRANGE", "SELECT");
 
@@ -38,7 +41,9 @@ final class KeyCalls {
     private final String command;
 
     /**
-     * @param arguments the command's name, and values of a script or words of a client
+     * Creates a call.
+     *
+     * @param arguments the command's name, followed by script values or words from a client
      */
     KeyCalls(Branch branch, List<?> arguments) {
         this.branch = branch;
@@ -145,8 +150,8 @@ final class KeyCalls {
         return ok();
     }
 
-    private Object setIfAllFree(int mostWords) {
-        requireCount(3, mostWords);
+    private Object setIfAllFree(int maxWords) {
+        requireCount(3, maxWords);
         if (keysOfPairs().stream().anyMatch(branch::exists)) {
             return 0.0;
         }
@@ -300,8 +305,8 @@ final class KeyCalls {
         return LuaValues.text(arguments.get(at));
     }
 
-    private void requireCount(int least, int most) {
-        if (arguments.size() < least || arguments.size() > most) {
+    private void requireCount(int min, int max) {
+        if (arguments.size() < min || arguments.size() > max) {
             throw Words.wrongCount(List.of(command));
         }
     }

@@ -15,6 +15,8 @@ record KeyNames(int database) {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     /**
+     * Returns the lock name for a key.
+     *
      * @throws Refusal if the name would be too long
      */
     LockName of(String key) {

@@ -19,35 +19,37 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The session of one caller, and its link to the leader. It holds no key: it has the caller's
- * rights and quotas, and numbers its requests.
+ * One caller's session and its link to the leader. The session owns no keys; it only provides the
+ * caller's rights, quotas and request numbers.
  */
 final class LeaderSession {
-    /** By which quotas and lists know callers without a user. */
+    /** The client name of anonymous callers in quotas and listings. */
     static final String CLIENT_NAME = KeyLimits.CLIENT_NAME;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
-     * What all sessions of a node share.
+     * The dependencies and settings shared by all sessions of a node.
      *
-     * @param ttlMillis of each session
+     * @param ttlMillis the TTL of each session
      */
     record Route(GatewayNode node, GatewayPlatform platform, long ttlMillis) {}
 
-    /** Who sends requests in the session. */
+    /** The sender of the session's requests, which receives its events. */
     interface Owner {
-        /** Requests can be sent. */
+        /** Called when the session is ready for requests. */
         void attached();
 
-        /** The session has ended. The next one has other numbers. */
+        /**
+         * Called when the session has ended. Its request numbers do not carry over to the next one.
+         */
         void ended();
 
-        /** There is no session, for a reason that will not pass soon. */
+        /** Called when the leader refuses the session for a reason that is not transient. */
         void refused(Refusal why);
 
-        /** A push, or the answer to a keep-alive. */
-        void heard(Response news);
+        /** Called with a push or a keep-alive response. */
+        void received(Response message);
     }
 
     private final Route route;
@@ -93,7 +95,7 @@ final class LeaderSession {
         return problem.isEmpty() ? Upstream.NO_LEADER : problem;
     }
 
-    /** Connects to the leader, or leaves a node that no longer is. Does nothing otherwise. */
+    /** Connects to the current leader if necessary, closing any link to a former leader. */
     void connect() {
         Leadership leadership = route.node().leadership();
         if (link != null && !leadership.leaderId().equals(leaderId)) {
@@ -110,23 +112,23 @@ final class LeaderSession {
                     link = null;
                     isAttached = false;
                 });
-        opened.onPush(this::heard);
+        opened.onPush(this::received);
         whenAnswered(opened, opened.welcome());
     }
 
-    private void whenAnswered(Link on, CompletableFuture<Response> answer) {
-        CompletableFuture<Void> unused = answer.thenAccept(response -> answered(on, response));
+    private void whenAnswered(Link source, CompletableFuture<Response> answer) {
+        CompletableFuture<Void> unused = answer.thenAccept(response -> answered(source, response));
     }
 
-    private void answered(Link on, Response answer) {
-        if (on != link) {
+    private void answered(Link source, Response answer) {
+        if (source != link) {
             return;
         }
         if (answer instanceof Response.Welcome) {
             ClientMetadata client = new ClientMetadata(CLIENT_NAME, caller.host(), 0);
             whenAnswered(
-                    on,
-                    on.ask(
+                    source,
+                    source.ask(
                             id == null
                                     ? new Request.OpenSession(secret, route.ttlMillis(), client)
                                     : new Request.Attach(id, secret)));
@@ -136,12 +138,12 @@ final class LeaderSession {
         } else if (answer instanceof Response.Attached) {
             attached();
         } else if (answer instanceof Response.KeptAlive) {
-            owner.heard(answer);
+            owner.received(answer);
         } else if (answer instanceof Response.Refused refused) {
-            refused(on, refused);
+            refused(source, refused);
         } else {
             problem = "";
-            on.close();
+            source.close();
         }
     }
 
@@ -151,10 +153,10 @@ final class LeaderSession {
         owner.attached();
     }
 
-    private void refused(Link on, Response.Refused refused) {
+    private void refused(Link source, Response.Refused refused) {
         if (refused.code() == ErrorCode.BUSY) {
             problem = refused.message();
-            on.close();
+            source.close();
             return;
         }
         abandon();
@@ -169,15 +171,15 @@ final class LeaderSession {
         }
     }
 
-    private void heard(Response push) {
+    private void received(Response push) {
         if (push instanceof Response.SessionEnded) {
             abandon();
         } else {
-            owner.heard(push);
+            owner.received(push);
         }
     }
 
-    /** Sends a request; only while the session is attached. */
+    /** Sends a request. The session must be attached. */
     CompletableFuture<Response> ask(Request request) {
         if (link == null) {
             throw new IllegalStateException("no link to the leader");
@@ -185,22 +187,22 @@ final class LeaderSession {
         return link.ask(request);
     }
 
-    /** Keeps the session alive, and asks what has become of these acquires. */
+    /** Keeps the session alive, and asks for the status of these acquires. */
     void keepAlive(List<Long> waiting) {
         if (link != null && id != null && isAttached) {
             whenAnswered(link, link.ask(new Request.KeepAlive(id, waiting)));
         }
     }
 
-    /** Ends the session if the leader hears that, and otherwise lets it expire. */
+    /** Closes the session if the leader is reachable, and otherwise lets it expire. */
     void abandon() {
         SessionId ended = id;
-        SessionSecret itsSecret = secret;
+        SessionSecret endedSecret = secret;
         id = null;
         secret = newSecret();
         if (link != null && ended != null && isAttached) {
             CompletableFuture<Response> unused =
-                    link.ask(new Request.CloseSession(ended, itsSecret));
+                    link.ask(new Request.CloseSession(ended, endedSecret));
         }
         if (link != null) {
             link.close();

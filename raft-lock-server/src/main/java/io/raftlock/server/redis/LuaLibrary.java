@@ -48,18 +48,19 @@ final class LuaLibrary {
     /** Calls any function but {@code unpack}, which has several results. */
     Object call(Member function, List<Object> arguments) {
         return switch (function.name()) {
-            // They are alike, as a command that would fail refuses the whole script.
+            // These are equivalent here: if a command would fail, the whole script is refused.
             case "redis.call", "redis.pcall" -> command(arguments);
-            case "redis.status_reply" -> new Status(false, line(only(function, arguments)));
-            case "redis.error_reply" -> error(line(only(function, arguments)));
+            case "redis.status_reply" ->
+                    new Status(false, line(singleArgument(function, arguments)));
+            case "redis.error_reply" -> error(line(singleArgument(function, arguments)));
             case "redis.replicate_commands" -> true;
-            case "tonumber" -> LuaValues.toNumber(only(function, arguments));
-            case "tostring" -> toText(only(function, arguments));
-            case "type" -> typeOf(only(function, arguments));
+            case "tonumber" -> LuaValues.toNumber(singleArgument(function, arguments));
+            case "tostring" -> toText(singleArgument(function, arguments));
+            case "type" -> typeOf(singleArgument(function, arguments));
             case "table.insert" -> insert(arguments);
             case "string.sub" -> substring(arguments);
-            case "math.floor" -> Math.floor(LuaValues.number(only(function, arguments)));
-            case "math.ceil" -> Math.ceil(LuaValues.number(only(function, arguments)));
+            case "math.floor" -> Math.floor(LuaValues.number(singleArgument(function, arguments)));
+            case "math.ceil" -> Math.ceil(LuaValues.number(singleArgument(function, arguments)));
             default ->
                     throw new UnsupportedScript(
                             "uses '%s' in an unsupported position".formatted(function.name()));
@@ -71,7 +72,7 @@ final class LuaLibrary {
         return new KeyCalls(branch, arguments).run();
     }
 
-    private static Object only(Member function, List<Object> arguments) {
+    private static Object singleArgument(Member function, List<Object> arguments) {
         if (arguments.size() != 1) {
             throw wrongArguments(function.name(), "one argument");
         }
@@ -85,7 +86,10 @@ final class LuaLibrary {
         throw new UnsupportedScript("has a status or an error that is not a plain line");
     }
 
-    /** Redis takes the first word for the code, and gives a single word the usual one. */
+    /**
+     * Returns an error reply. As in Redis, the first word is the error code, and a single word gets
+     * the code ERR.
+     */
     private static Status error(String line) {
         return new Status(true, line.contains(" ") ? line : "ERR " + line);
     }

@@ -132,7 +132,7 @@ final class LuaOperators {
 
     private boolean isBelow(Ttl ttl, double bound) {
         long unit = ttl.unitMillis();
-        return branch.hadLessLeft(
+        return branch.hadTtlBelow(
                 ttl.key(), LuaValues.whole(bound) * unit - unit / 2 - ttl.addedMillis());
     }
 }

@@ -189,7 +189,7 @@ final class LuaParser {
         return all;
     }
 
-    /** Reads operands for as long as their operators bind more tightly than this. */
+    /** Parses an expression, consuming operators that bind more tightly than {@code priority}. */
     private Expression expression(int priority) {
         descend();
         Expression left =

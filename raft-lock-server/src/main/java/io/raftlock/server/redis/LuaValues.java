@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * The values of a script: {@link #NIL}, a {@link Boolean}, a {@link Double}, a {@link String}, or
- * one of the types here. Some stand for what the cluster will find, since a script is analysed
- * before that is known.
+ * one of the types here. Some are symbolic, because a script is analysed before the state of its
+ * keys is known.
  */
 final class LuaValues {
     static final Object NIL = Nil.NIL;
@@ -15,7 +15,7 @@ final class LuaValues {
     private static final Pattern DECIMAL =
             Pattern.compile("\\s*+[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][-+]?[0-9]++)?\\s*+");
 
-    /** What C reads as a number too, or cuts short. */
+    /** Other strings that C parses as numbers, or truncates at a NUL. */
     private static final Pattern OTHER_NUMBER =
             Pattern.compile("(?is)\\s*+[-+]?(0x|inf|nan).*|.*\0.*");
 
@@ -28,7 +28,10 @@ final class LuaValues {
         NIL
     }
 
-    /** A table with the keys 1, 2 and so on. It has no gaps, where Lua's length is undefined. */
+    /**
+     * A table with the keys 1, 2 and so on. Gaps are not allowed, because they make the length
+     * undefined in Lua.
+     */
     static final class Table {
         private final List<Object> elements = new ArrayList<>();
 
@@ -60,7 +63,7 @@ final class LuaValues {
         }
     }
 
-    /** A table with the one field {@code ok} or {@code err}. Equal to itself alone. */
+    /** A table with the one field {@code ok} or {@code err}. Compared by identity. */
     static final class Status {
         final boolean isError;
         final String line;
@@ -78,10 +81,10 @@ final class LuaValues {
     record Prefix(int key, int length) {}
 
     /**
-     * The time that a key has left, which is known to have an expiry.
+     * The remaining time of a key that is known to have an expiry.
      *
-     * @param addedMillis to what was left before any change
-     * @param unitMillis to which the sum is rounded
+     * @param addedMillis the amount added to the time that remained before any change
+     * @param unitMillis the unit to which the sum is rounded
      */
     record Ttl(int key, long addedMillis, long unitMillis) {
         long of(long leftMillis) {
@@ -92,7 +95,7 @@ final class LuaValues {
     /** The fencing token of a key. */
     record Token(int key) {}
 
-    /** Returns the number that {@code tonumber} makes of a value, or {@link #NIL}. */
+    /** Converts a value as {@code tonumber} does, returning {@link #NIL} if it is not numeric. */
     static Object toNumber(Object value) {
         if (value instanceof Double || value instanceof Ttl) {
             return value;

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Follows one branch of a script with the arguments of a call. It changes nothing: the {@link
- * Branch} notes what the script would do.
+ * Interprets one branch of a script with the arguments of a call. It changes no keys: the {@link
+ * Branch} records what the script would do.
  */
 final class LuaWalk {
     private static final int MAX_DEPTH = 120;
@@ -24,7 +24,7 @@ final class LuaWalk {
     /** The result of a statement that leaves its loop. */
     private static final Object BREAK = new Object();
 
-    /** A local variable, and through it all that were declared before. */
+    /** A local variable, linked to those declared before it. */
     private static final class Variable {
         final String name;
         final @Nullable Variable outer;
@@ -70,7 +70,7 @@ final class LuaWalk {
         return result == null ? NIL : result;
     }
 
-    /** Returns what the statement returns, {@link #BREAK}, or null to go on. */
+    /** Runs a statement, and returns its return value, {@link #BREAK}, or null to continue. */
     private @Nullable Object run(Statement statement) {
         descend();
         Object result = null;

@@ -15,32 +15,33 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The Redis address that this node names as a Sentinel: the leader's, which only the leader knows.
- * If the leader has no Redis port, the node names itself, as any node serves any command.
+ * Resolves the master address that this node reports as a Sentinel. This is the leader's Redis
+ * address, which only the leader knows. If the leader has no Redis port, the node reports its own,
+ * since any node serves any command.
  */
 final class Master {
     static final long POLL_MILLIS = 50;
 
-    /** Outlasts an election. */
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+    /** Longer than an election. */
+    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private static final RedisCaller SENTINEL = new RedisCaller("sentinel", null);
 
     private final GatewayNode node;
     private final GatewayPlatform platform;
-    private final HostPort own;
+    private final HostPort ownAddress;
 
-    /** The leadership that the address, or the question for it, belongs to. */
+    /** The leader to which the cached address or the pending query applies, in {@link #term}. */
     private String leaderId = "";
 
     private long term;
     private @Nullable HostPort address;
-    private @Nullable Link asking;
+    private @Nullable Link queryLink;
 
-    Master(GatewayNode node, GatewayPlatform platform, HostPort own) {
+    Master(GatewayNode node, GatewayPlatform platform, HostPort ownAddress) {
         this.node = node;
         this.platform = platform;
-        this.own = own;
+        this.ownAddress = ownAddress;
     }
 
     /** Returns the address, or null while there is no leader or it has not answered. */
@@ -50,16 +51,16 @@ final class Master {
             leaderId = leadership.leaderId();
             term = leadership.term();
             address = null;
-            Link stale = asking;
-            asking = null;
+            Link stale = queryLink;
+            queryLink = null;
             if (stale != null) {
                 stale.close();
             }
         }
         if (leadership.leading()) {
-            return own;
+            return ownAddress;
         }
-        if (address == null && asking == null && !leaderId.isEmpty()) {
+        if (address == null && queryLink == null && !leaderId.isEmpty()) {
             ask(leadership);
         }
         return address;
@@ -67,7 +68,7 @@ final class Master {
 
     private void ask(Leadership leadership) {
         Link link = platform.toLeader(leadership, SENTINEL);
-        asking = link;
+        queryLink = link;
         if (link != null) {
             CompletableFuture<Void> unused =
                     link.welcome()
@@ -78,19 +79,19 @@ final class Master {
 
     private void answered(Link link, Response response) {
         link.close();
-        if (link != asking) {
+        if (link != queryLink) {
             return;
         }
-        asking = null;
+        queryLink = null;
         if (response instanceof Response.RedisPort port) {
-            address = port.address().isEmpty() ? own : HostPort.parse(port.address());
+            address = port.address().isEmpty() ? ownAddress : HostPort.parse(port.address());
         } else if (response instanceof Response.Refused) {
-            // The leader is of an older release.
-            address = own;
+            // The leader runs an older release.
+            address = ownAddress;
         }
     }
 
-    /** Completes with the address, or fails with {@link HangUp} if that takes long. */
+    /** Completes with the address, or fails with {@link HangUp} on timeout. */
     CompletableFuture<HostPort> await() {
         CompletableFuture<HostPort> known = new CompletableFuture<>();
         await(known, platform.nanoTime());
@@ -101,7 +102,7 @@ final class Master {
         HostPort found = current();
         if (found != null) {
             known.complete(found);
-        } else if (platform.nanoTime() - sinceNanos > PATIENCE_NANOS) {
+        } else if (platform.nanoTime() - sinceNanos > TIMEOUT_NANOS) {
             known.completeExceptionally(new HangUp());
         } else {
             Future<?> unused = platform.schedule(() -> await(known, sinceNanos), POLL_MILLIS / 5);

@@ -21,7 +21,7 @@ import java.util.function.Function;
 final class Multi {
     static final int MAX_COMMANDS = 32;
 
-    /** Without one of these, the commands that follow it would do something else. */
+    /** Commands that change the meaning of later ones, and so cannot be skipped. */
     private static final Set<String> CHANGES_CONTEXT =
             Set.of("WATCH", "UNWATCH", "MULTI", "EXEC", "DISCARD", "SELECT");
 
@@ -36,7 +36,10 @@ final class Multi {
     private int queuedBytes;
     private boolean hasRefused;
 
-    /** Clients do not all check the reply to WATCH, and must not delete a key unguarded. */
+    /**
+     * The number of failed or unfinished WATCH commands, any of which aborts EXEC. Some clients
+     * ignore the reply to WATCH, and must not delete a key unguarded.
+     */
     private int failedWatches;
 
     Multi(Scripts scripts) {
@@ -80,8 +83,8 @@ final class Multi {
         queued = new ArrayList<>();
     }
 
-    /** A command could not be read. */
-    void missed() {
+    /** Records that a command could not be read, which aborts an open transaction. */
+    void markUnreadable() {
         hasRefused |= isOpen();
     }
 
@@ -130,7 +133,7 @@ final class Multi {
         return hasRefused || failedWatches > 0;
     }
 
-    /** Ends the transaction, and returns what it does. */
+    /** Ends the transaction, and returns its plan. */
     Plan exec(KeyNames names) {
         List<List<String>> commands = queued;
         if (commands == null) {

@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class OpenConnections {
     /**
-     * Longer than an election. A new connection gets as long, so that it is told why its commands
-     * fail.
+     * How long connections stay open without a leader; longer than an election. A new connection
+     * gets the full time, so that it learns why its commands fail.
      */
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * Lets clients that are reconnecting finish first. ioredis gives up for good if a switch
+     * Lets clients that are reconnecting finish first. ioredis gives up permanently if a switch
      * interrupts it.
      */
     private static final long PUBLISH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -37,17 +37,20 @@ final class OpenConnections {
     private final Master master;
     private final int maxProtected;
 
-    /** With the times at which they were opened, oldest first. */
+    /** The open connections and their opening times, oldest first. */
     private final Map<RedisConnection, Long> opened = new LinkedHashMap<>();
 
     private final Set<RedisConnection> subscribers = new LinkedHashSet<>();
     private long leaderSeenNanos;
-    private @Nullable HostPort known;
-    private long knownSinceNanos;
+    private @Nullable HostPort lastMaster;
+    private long masterChangedNanos;
     private boolean isTicking;
 
     /**
-     * @param maxProtected subscribers that are not evicted, although anybody can subscribe
+     * Creates an empty registry.
+     *
+     * @param maxProtected the maximum number of subscribers protected from eviction; limited
+     *     because anyone can subscribe
      */
     OpenConnections(
             GatewayNode node,
@@ -105,12 +108,12 @@ final class OpenConnections {
 
     private void publish(long nowNanos) {
         HostPort address = subscribers.isEmpty() ? null : master.current();
-        if (address != null && !address.equals(known)) {
-            known = address;
-            knownSinceNanos = nowNanos;
+        if (address != null && !address.equals(lastMaster)) {
+            lastMaster = address;
+            masterChangedNanos = nowNanos;
         }
-        if (address != null && nowNanos - knownSinceNanos >= PUBLISH_DELAY_NANOS) {
-            List.copyOf(subscribers).forEach(subscriber -> subscriber.publishNews(address));
+        if (address != null && nowNanos - masterChangedNanos >= PUBLISH_DELAY_NANOS) {
+            List.copyOf(subscribers).forEach(subscriber -> subscriber.publishSwitch(address));
         }
     }
 

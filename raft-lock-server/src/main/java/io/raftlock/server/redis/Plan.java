@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A command or script as one transaction, with the reply of each of its branches. All branches are
- * followed before anything is sent, so a script is refused if any of them is not understood.
+ * A command or script compiled to one transaction, with a reply for each branch. All branches are
+ * explored before anything is sent, so a script is refused if any of them is unsupported.
  */
 final class Plan {
     /** What GET returns for a name that is in use, but not as a key. */
@@ -29,31 +29,31 @@ final class Plan {
 
     private interface Answer extends Function<KeyResult, Reply> {}
 
-    private record Ending(Guard guard, Answer answer) {}
+    private record Outcome(Guard guard, Answer answer) {}
 
-    private final Questions questions;
-    private final List<Ending> endings = new ArrayList<>(2);
+    private final PlanContext context;
+    private final List<Outcome> outcomes = new ArrayList<>(2);
     private final KeyTransaction transaction;
     private boolean readsValues;
     private int replyElements;
 
     /**
-     * Follows all branches.
+     * Explores all branches.
      *
-     * @param walk follows one, and returns its result as one of the {@link LuaValues}
-     * @throws Refusal if a branch would fail, or is not understood
+     * @param walk evaluates one branch, and returns its result as one of the {@link LuaValues}
+     * @throws Refusal if a branch would fail or is unsupported
      */
     Plan(KeyNames names, Function<Branch, Object> walk) {
-        questions = new Questions(names);
+        context = new PlanContext(names);
         Map<Change, Set<Guard>> changes = new LinkedHashMap<>();
-        Deque<Guard> open = new ArrayDeque<>(List.of(Guard.ALWAYS));
-        while (!open.isEmpty()) {
-            Branch branch = new Branch(questions, open.pop());
-            questions.spend(1);
+        Deque<Guard> unexplored = new ArrayDeque<>(List.of(Guard.ALWAYS));
+        while (!unexplored.isEmpty()) {
+            Branch branch = new Branch(context, unexplored.pop());
+            context.spend(1);
             replyElements = 0;
             Answer answer = answer(branch, walk.apply(branch), 0);
-            endings.add(new Ending(branch.assumed(), answer));
-            open.addAll(branch.alternatives());
+            outcomes.add(new Outcome(branch.assumed(), answer));
+            unexplored.addAll(branch.alternatives());
             for (Change change : branch.changes()) {
                 merge(
                         changes.computeIfAbsent(change, any -> new LinkedHashSet<>()),
@@ -65,7 +65,7 @@ final class Plan {
         if (steps.size() > KeyTransaction.MAX_STEPS) {
             throw new UnsupportedScript("has too many conditions");
         }
-        transaction = new KeyTransaction(questions.keys(), questions.tests(), steps, readsValues);
+        transaction = new KeyTransaction(context.keys(), context.tests(), steps, readsValues);
     }
 
     static Plan ofCommand(KeyNames names, List<String> words) {
@@ -85,7 +85,7 @@ final class Plan {
         guards.add(added);
     }
 
-    /** Converts a result as Redis converts that of a script. */
+    /** Converts a result to a reply, following Redis's rules for script results. */
     private Answer answer(Branch branch, Object value, int depth) {
         if (value instanceof LuaValues.Stored stored) {
             int key = stored.key();
@@ -109,7 +109,7 @@ final class Plan {
             if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
                 throw new UnsupportedScript("returns too large a table");
             }
-            questions.spend(table.length());
+            context.spend(table.length());
             List<Answer> all = new ArrayList<>();
             table.elements().forEach(element -> all.add(answer(branch, element, depth + 1)));
             return result -> new Reply.Array(all.stream().map(each -> each.apply(result)).toList());
@@ -146,9 +146,9 @@ final class Plan {
 
     /** Returns the reply of the branch that the cluster has taken. */
     Reply reply(KeyResult result) {
-        for (Ending ending : endings) {
-            if (ending.guard().admits(result.trueTests())) {
-                return ending.answer().apply(result);
+        for (Outcome outcome : outcomes) {
+            if (outcome.guard().admits(result.trueTests())) {
+                return outcome.answer().apply(result);
             }
         }
         throw new IllegalStateException("invariant broken: the branches cover all results");

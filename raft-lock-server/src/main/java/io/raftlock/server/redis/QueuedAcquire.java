@@ -25,8 +25,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One {@code RAFTLOCK.ACQUIRE key value ttl wait}. It tries first, which also has the expiry
- * checked. Then it waits in the session of this node, and turns the hold that it gets into a key.
+ * One {@code RAFTLOCK.ACQUIRE key value ttl wait} command. It first tries without waiting, which
+ * also validates the expiry. If the lock is held, it queues in the caller's session on this node,
+ * and converts the resulting hold into a key.
  */
 final class QueuedAcquire {
     private static final long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -39,12 +40,14 @@ final class QueuedAcquire {
     private final long waitMillis;
 
     /** Completes with whether the lock was granted. */
-    private final CompletableFuture<Boolean> waited = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> waitResult = new CompletableFuture<>();
 
     /** The acquire in the queue; null until it is sent. */
     private Request.@Nullable Acquire sent;
 
     /**
+     * Parses the command.
+     *
      * @throws Refusal if an argument is invalid
      */
     QueuedAcquire(Upstreams upstreams, KeyNames names, List<String> words) {
@@ -61,9 +64,9 @@ final class QueuedAcquire {
         }
     }
 
-    /** Leaves the queue, as the caller has gone. */
+    /** Stops waiting, because the caller has disconnected or the wait is over. */
     void abandon() {
-        waited.complete(false);
+        waitResult.complete(false);
     }
 
     /**
@@ -73,28 +76,29 @@ final class QueuedAcquire {
      */
     CompletableFuture<Reply> run(RedisCaller caller, Runnable accepted) {
         Upstream upstream = upstreams.of(caller);
-        Future<?> limit = upstreams.schedule(this::abandon, waitMillis);
+        Future<?> timeout = upstreams.schedule(this::abandon, waitMillis);
         List<Test> isInUse = List.of(new Test(0, Check.EXISTS, NO_VALUE, 0));
         return makeKey(upstream, isInUse, IF_FREE, Action.TAKE)
                 .thenCompose(
                         reply -> {
                             accepted.run();
-                            return reply.equals(Reply.NIL) && waitMillis > 0 && !waited.isDone()
+                            return reply.equals(Reply.NIL) && waitMillis > 0 && !waitResult.isDone()
                                     ? queue(upstream)
                                     : CompletableFuture.completedFuture(reply);
                         })
-                .whenComplete((reply, failure) -> limit.cancel(false));
+                .whenComplete((reply, failure) -> timeout.cancel(false));
     }
 
     private CompletableFuture<Reply> queue(Upstream upstream) {
         return upstream.ask(
                         Upstream.Kind.OF_SESSION,
-                        (session, given, upTo) -> acquire(upstream, session, given, upTo))
+                        (session, number, answeredUpTo) ->
+                                acquire(upstream, session, number, answeredUpTo))
                 .thenCompose(
                         answer ->
                                 answer instanceof Response.Granted
                                         ? CompletableFuture.completedFuture(true)
-                                        : waited)
+                                        : waitResult)
                 .thenCompose(
                         isGranted ->
                                 isGranted
@@ -109,16 +113,17 @@ final class QueuedAcquire {
                         });
     }
 
-    private Request.Numbered acquire(Upstream upstream, SessionId session, long given, long upTo) {
-        upstream.watch(given, waited);
-        // Each wait is an owner of its own.
+    private Request.Numbered acquire(
+            Upstream upstream, SessionId session, long number, long answeredUpTo) {
+        upstream.watch(number, waitResult);
+        // Each wait uses a distinct owner id.
         sent =
                 new Request.Acquire(
                         session,
-                        given,
-                        upTo,
+                        number,
+                        answeredUpTo,
                         true,
-                        new LockRequest(name, given, 0, "RAFTLOCK.ACQUIRE"));
+                        new LockRequest(name, number, 0, "RAFTLOCK.ACQUIRE"));
         return sent;
     }
 
@@ -134,7 +139,10 @@ final class QueuedAcquire {
                                         : Reply.NIL);
     }
 
-    /** The time may have begun to run when the request was first sent. */
+    /**
+     * Builds the reply to a grant. The remaining time assumes that the expiry started when the
+     * request was first sent.
+     */
     private Reply granted(KeyResult result, long sentNanos) {
         long spentMillis = TimeUnit.NANOSECONDS.toMillis(upstreams.nanoTime() - sentNanos) + 1;
         return new Reply.Array(

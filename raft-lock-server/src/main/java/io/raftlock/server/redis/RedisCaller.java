@@ -6,7 +6,7 @@ import io.raftlock.server.gateway.GatewayCaller;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one host that have authenticated alike. They share a session.
+ * Identifies the connections from one host that use the same credentials. They share a session.
  *
  * @param login null before AUTH
  */
@@ -16,7 +16,9 @@ record RedisCaller(String host, @Nullable Login login) implements GatewayCaller 
         return host + " (Redis)";
     }
 
-    /** A follower could not pass a certificate on, so none counts. */
+    /**
+     * Returns no name. Client certificates are ignored, because a follower could not forward them.
+     */
     @Override
     public String certificateName() {
         return "";

@@ -30,26 +30,29 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the commands of one connection, and replies in their order. A command begins when all
- * earlier ones on its keys have ended.
+ * Runs one connection's commands, and replies in order. A command starts once all earlier commands
+ * on its keys have completed.
  */
 final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Command> {
     static final ConnectionLog CLOSED = new ConnectionLog("Redis port");
 
-    /** Of the commands without a reply, only so many of the first can begin. */
+    /** How many of the oldest unanswered commands are eligible to start. */
     private static final int WINDOW = 128;
 
-    /** After so long, the thread turns to other connections. */
+    /** The time slice after which the thread yields to other connections. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Refused commands in a row, beyond which no more are read until they are answered. */
+    /**
+     * The number of consecutive refused commands above which reading pauses until they are
+     * answered.
+     */
     private static final int MAX_REFUSED = 4_096;
 
     private static final String TOO_LARGE =
             "a command may have at most %d bytes and %d words: raft-lock keeps locks and is not a cache"
                     .formatted(RespDecoder.MAX_COMMAND_BYTES, RespDecoder.MAX_WORDS);
 
-    /** A command, or a row of commands that have no room in the backlog. */
+    /** A command, or a run of consecutive commands that did not fit in the backlog. */
     private static final class Slot {
         final RespDecoder.@Nullable Command command;
         final int size;
@@ -58,7 +61,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         @Nullable Reply reply;
         boolean isRefused;
 
-        /** Why an earlier command has waited for the leader in vain, while this one waited too. */
+        /**
+         * The temporary refusal that an earlier command received while this one was queued, or
+         * null.
+         */
         @Nullable Refusal outage;
 
         /** Whether the connection ends here, after the reply if there is one. */
@@ -75,16 +81,16 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private final Backlog.Share backlog;
     private final RedisMetrics metrics;
     private final ArrayDeque<Slot> unanswered = new ArrayDeque<>();
-    private final Queue<Slot> unbegun = new ArrayDeque<>();
+    private final Queue<Slot> unstarted = new ArrayDeque<>();
     private final Set<LockName> keysInUse = new HashSet<>();
     private final CompletableFuture<Void> allWritten = new CompletableFuture<>();
-    private boolean isOneAlone;
+    private boolean isExclusiveTaskRunning;
     private boolean isEnding;
     private boolean isAdvancing;
     private boolean mustAdvance;
     private boolean awaitsTurn;
 
-    /** Whether a MULTI has arrived and its end has not. */
+    /** Whether a MULTI has been read without its EXEC or DISCARD. */
     private boolean isReadingMulti;
 
     RedisConnection(
@@ -110,14 +116,15 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
                             || (isReadingMulti && !name.equals("EXEC") && !name.equals("DISCARD"));
             Slot slot = new Slot(command, size);
             unanswered.add(slot);
-            unbegun.add(slot);
+            unstarted.add(slot);
             return;
         }
         if (noRoom instanceof Reply.Failure full && full.line().startsWith(Refusal.POLICY)) {
             metrics.refusedByPolicy(commands.host(), new Refusal(full.line()));
         }
         if (isReadingMulti || Multi.changesContext(name)) {
-            // What follows would run unguarded, in part, or in another database.
+            // Later commands would run unguarded, as a partial transaction, or in the wrong
+            // database.
             end(noRoom);
             return;
         }
@@ -154,12 +161,13 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         end(null);
     }
 
-    /** Sends what is new for the connection's subscriptions. */
-    void publishNews(HostPort master) {
-        Reply news = isEnding || !unanswered.isEmpty() ? null : commands.news(master);
-        if (news != null) {
+    /** Notifies a subscribed connection if the master has changed. */
+    void publishSwitch(HostPort master) {
+        Reply switchMessage =
+                isEnding || !unanswered.isEmpty() ? null : commands.switchMessage(master);
+        if (switchMessage != null) {
             ByteBuf out = channel.alloc().ioBuffer();
-            news.write(out, commands.version());
+            switchMessage.write(out, commands.version());
             ChannelFuture unused = channel.writeAndFlush(out);
         }
     }
@@ -171,11 +179,15 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
     }
 
-    /** What has arrived still runs: a program may send a release and exit without the reply. */
+    /**
+     * Handles end of input. Commands already received still run, because a client may send a
+     * release and exit without waiting for the reply.
+     */
     private void inputEnded() {
         commands.abandonWaits();
         end(null);
-        // Without this, each short connection would keep its place for as long as it lingers.
+        // Otherwise a short-lived connection would count against the limit during its lingering
+        // close.
         CompletableFuture<Void> unused = allWritten.thenRun(() -> Sockets.close(channel));
     }
 
@@ -190,7 +202,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         advance();
     }
 
-    /** A command may be answered while another one begins, which this turns into a loop. */
+    /**
+     * Starts ready commands and writes replies. Starting a command may complete one and reenter
+     * this method, so the recursion is turned into a loop.
+     */
     private void advance() {
         mustAdvance = true;
         if (isAdvancing) {
@@ -201,7 +216,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         try {
             while (mustAdvance) {
                 mustAdvance = false;
-                beginDue(turnEndNanos);
+                startReady(turnEndNanos);
                 writeReplies();
             }
         } finally {
@@ -209,32 +224,35 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
     }
 
-    /** Begins nothing while the client does not read, as a reply can be larger than its command. */
-    private void beginDue(long turnEndNanos) {
+    /**
+     * Starts the commands that are ready. Starts none while the client is not reading, because a
+     * reply can be larger than its command.
+     */
+    private void startReady(long turnEndNanos) {
         boolean isBlocked = channel.isActive() && !channel.isWritable();
-        if (unbegun.isEmpty() || isOneAlone || awaitsTurn || isBlocked) {
+        if (unstarted.isEmpty() || isExclusiveTaskRunning || awaitsTurn || isBlocked) {
             return;
         }
         Slot first = unanswered.peek();
         int room =
                 Math.max(
-                        first == unbegun.peek() ? 1 : 0,
-                        WINDOW - (unanswered.size() - unbegun.size()));
+                        first == unstarted.peek() ? 1 : 0,
+                        WINDOW - (unanswered.size() - unstarted.size()));
         Set<LockName> taken = new HashSet<>(keysInUse);
-        for (Slot next : firstUnbegun(room)) {
+        for (Slot next : firstUnstarted(room)) {
             if (next.task == null && System.nanoTime() - turnEndNanos > 0) {
                 awaitsTurn = true;
                 Future<?> unused =
                         channel.eventLoop().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
                 return;
             }
-            Task task = next.task == null ? understand(next) : next.task;
+            Task task = next.task == null ? parse(next) : next.task;
             next.task = task;
-            boolean isDue =
+            boolean isReady =
                     task.runsAlone() ? next == first : Collections.disjoint(taken, task.keys());
             taken.addAll(task.keys());
-            if (isDue && unbegun.remove(next)) {
-                begin(next, task);
+            if (isReady && unstarted.remove(next)) {
+                start(next, task);
             }
             if (task.runsAlone()) {
                 return;
@@ -242,10 +260,13 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
     }
 
-    /** Returns a copy, since a command that begins may end at once and change the queue. */
-    private List<Slot> firstUnbegun(int most) {
+    /**
+     * Returns the oldest unstarted commands. The list is a copy, because a command may complete as
+     * soon as it starts and change the queue.
+     */
+    private List<Slot> firstUnstarted(int limit) {
         List<Slot> first = new ArrayList<>();
-        for (Iterator<Slot> all = unbegun.iterator(); all.hasNext() && first.size() < most; ) {
+        for (Iterator<Slot> all = unstarted.iterator(); all.hasNext() && first.size() < limit; ) {
             first.add(all.next());
         }
         return first;
@@ -256,20 +277,20 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         advance();
     }
 
-    private Task understand(Slot slot) {
+    private Task parse(Slot slot) {
         if (slot.command == null || slot.command.words().isEmpty()) {
-            commands.missed();
+            commands.markUnreadable();
             return Task.failed(Refusal.byPolicy(TOO_LARGE));
         }
         try {
-            return commands.understand(slot.command.words());
+            return commands.parse(slot.command.words());
         } catch (RuntimeException failure) {
             return Task.failed(failure);
         }
     }
 
-    private void begin(Slot slot, Task task) {
-        isOneAlone = task.runsAlone();
+    private void start(Slot slot, Task task) {
+        isExclusiveTaskRunning = task.runsAlone();
         keysInUse.addAll(task.keys());
         CompletableFuture<Reply> unused =
                 CompletableFuture.completedFuture(task)
@@ -283,13 +304,13 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private void ended(Slot slot, Task task, @Nullable Reply reply, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        isOneAlone &= !task.runsAlone();
+        isExclusiveTaskRunning &= !task.runsAlone();
         task.keys().forEach(keysInUse::remove);
         slot.isRefused = cause instanceof Refusal;
         slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
         if (cause instanceof Refusal refusal && refusal.isTemporary() && slot.outage == null) {
-            // Otherwise each would wait as long again, and run long after its sender gave up.
-            unbegun.forEach(waiting -> waiting.outage = refusal);
+            // Otherwise each would wait for its own timeout, and run long after its sender gave up.
+            unstarted.forEach(waiting -> waiting.outage = refusal);
         }
         if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
             metrics.refusedByPolicy(commands.host(), refusal);
@@ -305,9 +326,9 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         if (slot.reply == null || commands.hasQuit()) {
             slot.isLast = true;
             isEnding = true;
-            // Some may be ahead of this one, and would hold its end up for ever.
-            unbegun.forEach(dropped -> dropped.isLast = true);
-            unbegun.clear();
+            // Some may precede this command, and would block the close forever.
+            unstarted.forEach(dropped -> dropped.isLast = true);
+            unstarted.clear();
         }
         advance();
     }
@@ -353,10 +374,10 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         }
     }
 
-    /** Commands that have not begun never do. */
+    /** Discards the remaining commands. Those that have not started never run. */
     private void dropRest() {
         isEnding = true;
-        unbegun.clear();
+        unstarted.clear();
         unanswered.forEach(slot -> backlog.remove(slot.size));
         unanswered.clear();
         commands.abandonWaits();

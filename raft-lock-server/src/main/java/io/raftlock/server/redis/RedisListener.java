@@ -30,14 +30,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The port for Redis clients. One thread owns all that is behind it. */
+/** The port for Redis clients. One thread owns all of its state. */
 public final class RedisListener implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 4_096;
     private static final int BACKLOG = 1_024;
     private static final long SESSION_TTL_MILLIS = 10_000;
     private static final long STOP_MILLIS = 1_000;
 
-    /** As Redis words it: libraries recognise this error. */
+    /** The error for too many connections, in Redis's exact wording, which libraries recognise. */
     private static final String FULL = "-ERR max number of clients reached\r\n";
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
@@ -50,12 +50,12 @@ public final class RedisListener implements AutoCloseable {
     private long lastId;
 
     /**
-     * Makes the listener.
+     * Creates the listener.
      *
-     * @param tls null for a node without it
+     * @param tls null if the node does not use TLS
      */
-    public RedisListener(NodeConfig whole, GatewayNode node, @Nullable NodeTls tls) {
-        ServerConfig config = whole.server();
+    public RedisListener(NodeConfig nodeConfig, GatewayNode node, @Nullable NodeTls tls) {
+        ServerConfig config = nodeConfig.server();
         this.tls = tls == null ? null : tls.redisPort();
         int connections = config.limits().connections();
         limit =
@@ -69,11 +69,11 @@ public final class RedisListener implements AutoCloseable {
                 Math.max(
                         config.session().min().toMillis(),
                         Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
-        // The links of all members together leave the leader room for other clients.
+        // Limit the links so that all members together leave the leader room for other clients.
         int links = Math.max(1, connections / (ProtocolLimits.MAX_MEMBERS + 1));
         Upstreams upstreams =
                 new Upstreams(new LeaderSession.Route(node, connector, ttlMillis), links);
-        HostPort own = whole.advertisedRedisAddress().orElseThrow();
+        HostPort own = nodeConfig.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(
                         upstreams,
@@ -83,7 +83,7 @@ public final class RedisListener implements AutoCloseable {
                                 Words.of(config.cluster()),
                                 config.members().size() - 1,
                                 new Master(node, connector, own)),
-                        whole.redisOptions().databases());
+                        nodeConfig.redisOptions().databases());
         open =
                 new OpenConnections(
                         node,
@@ -173,7 +173,7 @@ public final class RedisListener implements AutoCloseable {
         close();
     }
 
-    /** Closes the port and all connections, and ends their waits. Keys stay. */
+    /** Closes the port and all connections, and ends their waits. Keys are not affected. */
     @Override
     public void close() {
         if (!loops.isShuttingDown()) {

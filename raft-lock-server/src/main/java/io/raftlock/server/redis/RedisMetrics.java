@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
-/** What the port counts. Written by its thread, read by any. */
+/** The metrics of the Redis port. Written by the port's thread, and read by any thread. */
 final class RedisMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(RedisMetrics.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -29,7 +29,7 @@ final class RedisMetrics implements MeterBinder {
     private final AtomicLong refusedByPolicy = new AtomicLong();
     private final IntSupplier connections;
 
-    /** The beginnings of the reasons that were logged in this interval. */
+    /** The prefixes of the reasons that were logged in this interval. */
     private final Set<String> logged = new HashSet<>();
 
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
@@ -39,8 +39,8 @@ final class RedisMetrics implements MeterBinder {
     }
 
     /**
-     * Libraries often swallow errors, so that a job is skipped or a lock stays until its expiry.
-     * Each kind of reason is logged once a minute.
+     * Counts and logs a policy refusal. Libraries often swallow errors, so that a job is skipped or
+     * a lock stays until its expiry. Each kind of reason is logged once a minute.
      */
     void refusedByPolicy(String host, Refusal why) {
         refusedByPolicy.incrementAndGet();

@@ -3,15 +3,17 @@ package io.raftlock.server.redis;
 /** A command is refused, and has had no effect. The message is the error reply. */
 class Refusal extends RuntimeException {
     /**
-     * The code for what Redis would have accepted. Some clients, such as phpredis, return {@code
-     * ERR} as false, which is also their result for a lock that is held.
+     * The error code for commands that Redis would have accepted. Some clients, such as phpredis,
+     * return {@code ERR} as false, which is also their result for a lock that is held.
      */
     static final String POLICY = "REFUSED ";
 
     private static final long serialVersionUID = 1;
 
     /**
-     * @param error begins with its code, such as {@code ERR}
+     * Creates a refusal.
+     *
+     * @param error the error reply, starting with a code such as {@code ERR}
      */
     Refusal(String error) {
         super(error, null, false, false);
@@ -21,7 +23,7 @@ class Refusal extends RuntimeException {
         return new Refusal(POLICY + why);
     }
 
-    /** Handshakes look for these first words. */
+    /** Returns the refusal for an unsupported command. Client handshakes match its first words. */
     static Refusal notALockCommand(String command) {
         return new Refusal(
                 "ERR unknown command '%s': raft-lock serves locks and is not a cache; docs/redis.md lists its commands"

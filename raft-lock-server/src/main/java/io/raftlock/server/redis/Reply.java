@@ -70,7 +70,7 @@ sealed interface Reply {
         }
     }
 
-    /** A message of a subscription. */
+    /** A message to a subscriber. */
     record Push(List<Reply> elements) implements Reply {
         @Override
         public void write(ByteBuf out, int version) {
@@ -87,7 +87,7 @@ sealed interface Reply {
         }
     }
 
-    /** A map, as its keys and values in turn. */
+    /** A map, as alternating keys and values. */
     record Pairs(List<Reply> elements) implements Reply {
         @Override
         public void write(ByteBuf out, int version) {

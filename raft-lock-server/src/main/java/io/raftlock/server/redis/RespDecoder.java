@@ -25,17 +25,17 @@ final class RespDecoder extends ByteToMessageDecoder {
     private static final int NO_LENGTH = -1;
 
     /**
-     * A command as it has arrived.
+     * A decoded command.
      *
-     * @param words empty if it was too large
-     * @param bytes of all its words
+     * @param words the command's name and arguments; empty if it was too large
+     * @param bytes the total size of its words
      */
     record Command(List<String> words, int bytes) {}
 
     private List<String> words = new ArrayList<>();
     private long wordsLeft;
 
-    /** Of the word that is being read, without its line end. */
+    /** The length of the word being read, excluding its line terminator. */
     private long wordBytes = NO_LENGTH;
 
     private long commandBytes;
@@ -47,9 +47,9 @@ final class RespDecoder extends ByteToMessageDecoder {
         if (isBroken) {
             in.skipBytes(in.readableBytes());
         } else if (wordsLeft == 0 && in.getByte(in.readerIndex()) == 0) {
-            // The first byte of a frame of the Java client, which would wait for a line end in
-            // vain.
-            throw broken("this is the Redis port, and the request is binary");
+            // A Java client's frame starts with a zero byte. Waiting for a line terminator would
+            // leave that client hanging.
+            throw protocolError("this is the Redis port, and the request is binary");
         } else if (wordsLeft == 0) {
             begin(readLine(in), out);
         } else if (wordBytes == NO_LENGTH) {
@@ -70,15 +70,17 @@ final class RespDecoder extends ByteToMessageDecoder {
             words = new ArrayList<>();
             return;
         }
-        List<String> typed = List.of(line.strip().split("[ \t]+", -1));
+        List<String> inlineWords = List.of(line.strip().split("[ \t]+", -1));
         // A web page can make a browser post commands to any port.
         if (line.contains(" HTTP/1.")) {
-            throw broken("this is the Redis port, and the request is HTTP");
+            throw protocolError("this is the Redis port, and the request is HTTP");
         }
         if (line.indexOf('"') >= 0 || line.indexOf('\'') >= 0) {
-            throw broken("an inline command must have no quotes");
+            throw protocolError("an inline command must have no quotes");
         }
-        out.add(new Command(typed.size() > MAX_WORDS ? List.of() : typed, line.length()));
+        out.add(
+                new Command(
+                        inlineWords.size() > MAX_WORDS ? List.of() : inlineWords, line.length()));
     }
 
     private void beginWord(@Nullable String line) {
@@ -86,7 +88,7 @@ final class RespDecoder extends ByteToMessageDecoder {
             return;
         }
         if (!line.startsWith("$")) {
-            throw broken("expected a bulk string");
+            throw protocolError("expected a bulk string");
         }
         wordBytes = length(line);
         commandBytes += wordBytes;
@@ -106,7 +108,7 @@ final class RespDecoder extends ByteToMessageDecoder {
             words.add(in.readCharSequence((int) wordBytes, StandardCharsets.ISO_8859_1).toString());
         }
         if (in.readByte() != '\r' || in.readByte() != '\n') {
-            throw broken("a bulk string is longer than its declared length");
+            throw protocolError("a bulk string is longer than its declared length");
         }
         wordBytes = NO_LENGTH;
         if (--wordsLeft == 0) {
@@ -122,7 +124,7 @@ final class RespDecoder extends ByteToMessageDecoder {
         int length = in.bytesBefore(Math.min(in.readableBytes(), MAX_LINE_BYTES), (byte) '\n');
         if (length < 0) {
             if (in.readableBytes() >= MAX_LINE_BYTES) {
-                throw broken("a line has more than %d bytes".formatted(MAX_LINE_BYTES));
+                throw protocolError("a line has more than %d bytes".formatted(MAX_LINE_BYTES));
             }
             return null;
         }
@@ -134,12 +136,12 @@ final class RespDecoder extends ByteToMessageDecoder {
     private long length(String line) {
         int digits = line.length() - 1;
         if (digits < 1 || digits > MAX_DIGITS || !Words.areDigits(line, 1)) {
-            throw broken("a length is not a number");
+            throw protocolError("a length is not a number");
         }
         return Long.parseLong(line, 1, line.length(), 10);
     }
 
-    private CorruptedFrameException broken(String why) {
+    private CorruptedFrameException protocolError(String why) {
         isBroken = true;
         return new CorruptedFrameException(why);
     }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The parsed scripts of this node by their SHA-1. Those of EVAL have a table of their own, so that
- * a client that builds a script for each call does not evict what others have loaded.
+ * The parsed scripts of this node by their SHA-1. EVAL scripts have a separate table, so that a
+ * client that builds a script for each call does not evict what others have loaded.
  */
 final class Scripts {
     static final int MAX_PER_TABLE = 256;
@@ -26,7 +26,7 @@ final class Scripts {
         return upperCase.equals("EVAL") || upperCase.equals("EVALSHA");
     }
 
-    /** Returns what an EVAL or an EVALSHA does in a branch. */
+    /** Returns a function that evaluates an EVAL or EVALSHA command in a branch. */
     Function<Branch, Object> walk(List<String> words) {
         Words.requireCount(words, 3, Integer.MAX_VALUE);
         long keyCount = Words.integer(words.get(2));

@@ -24,15 +24,15 @@ final class Sentinel {
     /**
      * What all connections share.
      *
-     * @param name of the master, as a word
+     * @param name the master's name, with one character per byte
      */
     record Service(String name, int otherNodes, Master master) {}
 
     private final Service service;
     private final Set<String> channels = new LinkedHashSet<>();
 
-    /** The master as this connection last heard of it. */
-    private @Nullable HostPort told;
+    /** The master address last known to this connection. */
+    private @Nullable HostPort lastReported;
 
     Sentinel(Service service) {
         this.service = service;
@@ -82,7 +82,7 @@ final class Sentinel {
                                 .await()
                                 .thenApply(
                                         master -> {
-                                            told = isSubscribed() ? told : master;
+                                            lastReported = isSubscribed() ? lastReported : master;
                                             return reply.apply(master);
                                         }));
     }
@@ -95,7 +95,7 @@ final class Sentinel {
         return new Reply.Pairs(fields);
     }
 
-    /** Only the channels of Sentinel events exist, whose names begin with a sign. */
+    /** Handles SUBSCRIBE. Only Sentinel event channels exist; their names start with + or -. */
     Task subscribe(List<String> words, Runnable subscribed) {
         Words.requireCount(words, 2, Integer.MAX_VALUE);
         List<String> wanted = words.subList(1, words.size());
@@ -144,12 +144,12 @@ final class Sentinel {
      * Returns the message to publish if the master has changed, or null. A change between a query
      * and the subscription that follows it counts too.
      */
-    @Nullable Reply news(HostPort master) {
-        HostPort old = told;
+    @Nullable Reply switchMessage(HostPort master) {
+        HostPort old = lastReported;
         if (!channels.contains(SWITCH_MASTER) || master.equals(old)) {
             return null;
         }
-        told = master;
+        lastReported = master;
         if (old == null) {
             return null;
         }

@@ -8,12 +8,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A command that has been understood, and has not begun.
+ * A parsed command that has not started.
  *
- * @param keys it begins when no earlier command of its connection uses one of them
- * @param runsAlone whether it waits for all earlier commands, and all later ones for it
- * @param work may also throw a {@link Refusal}
- * @param refusalReply makes the reply to a refusal
+ * @param keys the keys that it uses; it waits for its connection's earlier commands on any of them
+ * @param runsAlone whether it waits for all earlier commands and blocks all later ones
+ * @param work runs the command, and may throw a {@link Refusal}
+ * @param refusalReply converts a refusal to a reply
  */
 record Task(
         List<LockName> keys,

@@ -5,7 +5,9 @@ final class UnsupportedScript extends Refusal {
     private static final long serialVersionUID = 1;
 
     /**
-     * @param why continues "it", and has no value of the caller
+     * Creates a refusal.
+     *
+     * @param why completes a sentence that starts with "it"; must not contain the caller's values
      */
     UnsupportedScript(String why) {
         super(

@@ -25,66 +25,67 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the requests of one caller to the leader, and repeats each under its number until it is
- * answered, so that it takes effect once. Futures fail with a {@link Refusal} or an {@link
- * UnknownOutcome}.
+ * Sends the requests of one caller to the leader, and retries each with the same request number
+ * until it is answered, so that it takes effect once. Futures fail with a {@link Refusal} or an
+ * {@link UnknownOutcome}.
  */
 final class Upstream implements LeaderSession.Owner {
     static final String NO_LEADER =
             "this node cannot reach a leader: try again, or use another node";
 
-    /** For how long a request is held. Less than the 5 s after which common clients give up. */
-    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /** How long a request is retried. Less than the 5 s after which common clients give up. */
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /**
-     * Added for an attempt in flight, whose response may turn an unknown outcome into a known one.
+     * Extra time for an attempt in flight, whose response may turn an unknown outcome into a known
+     * one.
      */
     private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int MAX_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int KEEP_ALIVES_PER_TTL = 10;
 
-    /** Makes a request once it has its number. */
-    interface Numbering {
+    /** Builds a request once its number has been assigned. */
+    interface RequestFactory {
         Request request(SessionId session, long number, long answeredUpTo);
     }
 
-    /** What a request needs if the session ends, or no answer comes. */
+    /** How a request is handled if the session ends or no response arrives. */
     enum Kind {
-        /** It changes nothing, so it can always be refused. */
+        /** Changes nothing, so it can always be reported as refused. */
         READ,
-        /** It moves to the next session, unless it may have taken effect. */
+        /** Is retried in the next session, unless it may have taken effect. */
         WRITE,
-        /** Its effect ends with the session. */
+        /** Has an effect that ends with the session. */
         OF_SESSION,
-        /** Nobody waits for it, so it is repeated for as long as the session lives. */
+        /** Has no waiting caller, so it is retried for as long as the session lives. */
         CLEAN_UP
     }
 
     private final class Call {
         final Kind kind;
 
-        /** Null if it only waits for the session. */
-        final @Nullable Numbering numbering;
+        /** Null if the call only waits for the session to be attached. */
+        final @Nullable RequestFactory factory;
 
         final long beganNanos = clockNanos.getAsLong();
         final CompletableFuture<Response> result = new CompletableFuture<>();
         long number;
         long dueNanos = beganNanos;
-        boolean isOut;
-        boolean mayBeDone;
+        boolean isInFlight;
+        boolean mayHaveTakenEffect;
         String problem = "";
 
-        Call(Kind kind, @Nullable Numbering numbering) {
+        Call(Kind kind, @Nullable RequestFactory factory) {
             this.kind = kind;
-            this.numbering = numbering;
+            this.factory = factory;
         }
 
         boolean movesToNextSession() {
-            return kind == Kind.READ || (kind == Kind.WRITE && !mayBeDone);
+            return kind == Kind.READ || (kind == Kind.WRITE && !mayHaveTakenEffect);
         }
     }
 
@@ -95,22 +96,25 @@ final class Upstream implements LeaderSession.Owner {
     private final Set<Call> calls = new LinkedHashSet<>();
     private final TreeSet<Long> unanswered = new TreeSet<>();
 
-    /** By the number of their acquires. Completed with whether the lock was granted. */
+    /**
+     * The queued acquires by request number. Each future completes with whether the lock was
+     * granted.
+     */
     private final Map<Long, CompletableFuture<Boolean>> waits = new LinkedHashMap<>();
 
     private long lastNumber;
-    private long usedNanos;
+    private long lastUsedNanos;
     private long keptAliveNanos;
-    private long connectNanos;
+    private long nextConnectNanos;
     private long unattachedSinceNanos;
 
     Upstream(LeaderSession.Route route, RedisCaller caller, LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
         limits = route.platform().limits();
-        usedNanos = clockNanos.getAsLong();
-        keptAliveNanos = usedNanos;
-        connectNanos = usedNanos;
-        unattachedSinceNanos = usedNanos;
+        lastUsedNanos = clockNanos.getAsLong();
+        keptAliveNanos = lastUsedNanos;
+        nextConnectNanos = lastUsedNanos;
+        unattachedSinceNanos = lastUsedNanos;
         session = new LeaderSession(route, caller, this);
         keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(route.ttlMillis()) / KEEP_ALIVES_PER_TTL;
     }
@@ -132,12 +136,12 @@ final class Upstream implements LeaderSession.Owner {
                 .thenApply(answer -> ((Response.Versions) answer).versions());
     }
 
-    CompletableFuture<Response> ask(Kind kind, Numbering numbering) {
-        return start(new Call(kind, numbering));
+    CompletableFuture<Response> ask(Kind kind, RequestFactory factory) {
+        return start(new Call(kind, factory));
     }
 
     private CompletableFuture<Response> start(Call call) {
-        usedNanos = call.beganNanos;
+        lastUsedNanos = call.beganNanos;
         calls.add(call);
         if (session.attachedId() == null) {
             connect(call.beganNanos);
@@ -155,9 +159,12 @@ final class Upstream implements LeaderSession.Owner {
         }
     }
 
-    /** Ends a wait or its hold. If the leader refuses that, the whole session ends. */
-    void cancel(SessionId of, long acquire) {
-        if (session.is(of)) {
+    /**
+     * Cancels an acquire, or releases its hold. If the leader refuses, the whole session is
+     * abandoned.
+     */
+    void cancel(SessionId sessionId, long acquire) {
+        if (session.is(sessionId)) {
             CompletableFuture<Response> unused =
                     ask(
                                     Kind.CLEAN_UP,
@@ -165,14 +172,14 @@ final class Upstream implements LeaderSession.Owner {
                                             new Request.CancelAcquire(id, number, upTo, acquire))
                             .whenComplete(
                                     (answer, failure) -> {
-                                        if (failure != null && session.is(of)) {
+                                        if (failure != null && session.is(sessionId)) {
                                             session.abandon();
                                         }
                                     });
         }
     }
 
-    /** Ends all waits and holds of the session. Keys stay. */
+    /** Ends all waits and holds of the session. Keys are not affected. */
     void abandon() {
         session.abandon();
     }
@@ -182,16 +189,18 @@ final class Upstream implements LeaderSession.Owner {
         List.copyOf(waits.values()).forEach(wait -> wait.completeExceptionally(why));
     }
 
-    /** Whether it has nothing to do. */
     boolean isIdle() {
         return calls.isEmpty() && waits.isEmpty();
     }
 
-    /** Does what is due, and returns whether it is still needed. */
+    /**
+     * Processes keep-alives, retries and timeouts, and returns whether this upstream is still
+     * needed.
+     */
     boolean tick(long nowNanos) {
         if (!isIdle()) {
-            usedNanos = nowNanos;
-        } else if (!session.isOpen() || nowNanos - usedNanos > IDLE_NANOS) {
+            lastUsedNanos = nowNanos;
+        } else if (!session.isOpen() || nowNanos - lastUsedNanos > IDLE_NANOS) {
             session.abandon();
             return false;
         }
@@ -200,7 +209,7 @@ final class Upstream implements LeaderSession.Owner {
             keepAlive();
         }
         for (Call call : List.copyOf(calls)) {
-            long limitNanos = PATIENCE_NANOS + (call.isOut ? LAST_ATTEMPT_NANOS : 0);
+            long limitNanos = TIMEOUT_NANOS + (call.isInFlight ? LAST_ATTEMPT_NANOS : 0);
             if (nowNanos - call.beganNanos > limitNanos && call.kind != Kind.CLEAN_UP) {
                 String why = call.problem.isEmpty() ? session.problem() : call.problem;
                 giveUp(call, new Refusal("TRYAGAIN " + why));
@@ -215,15 +224,15 @@ final class Upstream implements LeaderSession.Owner {
         if (session.attachedId() != null) {
             unattachedSinceNanos = nowNanos;
             session.connect();
-        } else if (nowNanos - connectNanos >= 0) {
-            connectNanos = nowNanos + pauseAfter(nowNanos - unattachedSinceNanos);
+        } else if (nowNanos - nextConnectNanos >= 0) {
+            nextConnectNanos = nowNanos + backoffNanos(nowNanos - unattachedSinceNanos);
             session.connect();
         }
     }
 
-    /** Returns a pause that grows with the time that has been spent in vain. */
-    private static long pauseAfter(long nanos) {
-        return Math.max(FIRST_PAUSE_NANOS, Math.min(LONGEST_PAUSE_NANOS, nanos / 4));
+    /** Returns a backoff that grows with the time already spent retrying. */
+    private static long backoffNanos(long nanos) {
+        return Math.max(MIN_BACKOFF_NANOS, Math.min(MAX_BACKOFF_NANOS, nanos / 4));
     }
 
     private void keepAlive() {
@@ -238,10 +247,10 @@ final class Upstream implements LeaderSession.Owner {
 
     private void send(Call call) {
         SessionId id = session.attachedId();
-        if (id == null || call.isOut || call.result.isDone()) {
+        if (id == null || call.isInFlight || call.result.isDone()) {
             return;
         }
-        if (call.numbering == null) {
+        if (call.factory == null) {
             forget(call);
             call.result.complete(new Response.Attached(id));
             return;
@@ -254,16 +263,20 @@ final class Upstream implements LeaderSession.Owner {
             call.number = ++lastNumber;
             unanswered.add(call.number);
         }
-        call.isOut = true;
-        Request request = call.numbering.request(id, call.number, answeredUpTo());
+        call.isInFlight = true;
+        Request request = call.factory.request(id, call.number, answeredUpTo());
         CompletableFuture<Void> unused =
-                session.ask(marked(call, request)).thenAccept(answer -> answered(call, answer));
+                session.ask(markIfFirstAttempt(call, request))
+                        .thenAccept(answer -> answered(call, answer));
     }
 
-    /** A retry must go through the log, or it could find its own key and report it as held. */
-    private Request marked(Call call, Request request) {
+    /**
+     * Marks a first attempt, which the leader may answer without a log entry. A retry must go
+     * through the log, or it could find its own key and report it as held.
+     */
+    private Request markIfFirstAttempt(Call call, Request request) {
         return request instanceof Request.Transact transact
-                        && !call.mayBeDone
+                        && !call.mayHaveTakenEffect
                         && !transact.transaction().taken().isEmpty()
                         && session.leaderVersion() >= Request.Kind.FIRST_ATTEMPT.version()
                 ? new Request.FirstAttempt(transact)
@@ -275,14 +288,14 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     private void answered(Call call, Response answer) {
-        call.isOut = false;
+        call.isInFlight = false;
         if (call.result.isDone()) {
             return;
         }
         if (answer instanceof Response.Refused refused) {
             refused(call, refused);
         } else if (answer instanceof Response.NotLeader || answer instanceof Response.Unknown) {
-            call.mayBeDone |= answer instanceof Response.Unknown;
+            call.mayHaveTakenEffect |= answer instanceof Response.Unknown;
             retry(call, NO_LEADER);
         } else {
             forget(call);
@@ -293,7 +306,7 @@ final class Upstream implements LeaderSession.Owner {
     private void retry(Call call, String problem) {
         long nowNanos = clockNanos.getAsLong();
         call.problem = problem;
-        call.dueNanos = nowNanos + pauseAfter(nowNanos - call.beganNanos);
+        call.dueNanos = nowNanos + backoffNanos(nowNanos - call.beganNanos);
     }
 
     private void refused(Call call, Response.Refused refused) {
@@ -304,7 +317,7 @@ final class Upstream implements LeaderSession.Owner {
         } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
             giveUp(call, Refusal.byPolicy(refused.message()));
         } else {
-            // This is the answer under its number, so no other attempt has had an effect.
+            // This is the result for the request number, so no other attempt has taken effect.
             forget(call);
             call.result.completeExceptionally(refusalOf(refused));
         }
@@ -319,7 +332,7 @@ final class Upstream implements LeaderSession.Owner {
     /** Ends a call for a reason that says nothing about its earlier attempts. */
     private void giveUp(Call call, Refusal why) {
         forget(call);
-        boolean isUnknown = call.kind == Kind.WRITE && (call.mayBeDone || call.isOut);
+        boolean isUnknown = call.kind == Kind.WRITE && (call.mayHaveTakenEffect || call.isInFlight);
         call.result.completeExceptionally(isUnknown ? new UnknownOutcome() : why);
     }
 
@@ -358,15 +371,15 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     @Override
-    public void heard(Response news) {
-        if (news instanceof Response.Granted granted) {
+    public void received(Response message) {
+        if (message instanceof Response.Granted granted) {
             endWait(granted.grant().number(), true);
-        } else if (news instanceof Response.WaitRefused refused) {
+        } else if (message instanceof Response.WaitRefused refused) {
             CompletableFuture<Boolean> wait = waits.get(refused.number());
             if (wait != null) {
                 wait.completeExceptionally(refusalOf(refused.why()));
             }
-        } else if (news instanceof Response.KeptAlive alive) {
+        } else if (message instanceof Response.KeptAlive alive) {
             alive.grants().forEach(grant -> endWait(grant.number(), true));
             alive.gone().forEach(number -> endWait(number, false));
         }

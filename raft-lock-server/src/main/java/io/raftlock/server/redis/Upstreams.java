@@ -15,22 +15,22 @@ final class Upstreams {
 
     private final GatewayPlatform platform;
     private final LeaderSession.Route route;
-    private final int most;
+    private final int maxUpstreams;
 
-    /** The one that was used longest ago comes first. */
+    /** The upstreams, least recently used first. */
     private final Map<RedisCaller, Upstream> byCaller = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean isTicking;
     private boolean isDraining;
 
-    Upstreams(LeaderSession.Route route, int most) {
+    Upstreams(LeaderSession.Route route, int maxUpstreams) {
         this.platform = route.platform();
         this.route = route;
-        this.most = most;
+        this.maxUpstreams = maxUpstreams;
     }
 
     /**
-     * Returns the caller's upstream, for use at once.
+     * Returns the caller's upstream, for immediate use.
      *
      * @throws Refusal if there is no room for another one, or the node is stopping
      */
@@ -42,7 +42,7 @@ final class Upstreams {
         if (known != null) {
             return known;
         }
-        if (byCaller.size() >= most) {
+        if (byCaller.size() >= maxUpstreams) {
             evictOne();
         }
         Upstream added = new Upstream(route, caller, platform::nanoTime);
@@ -111,7 +111,10 @@ final class Upstreams {
         List.copyOf(byCaller.values()).forEach(Upstream::abandon);
     }
 
-    /** Completes when this node leads or follows a leader, and is refused if that takes long. */
+    /**
+     * Completes when this node leads or follows a leader, or fails with a {@link Refusal} on
+     * timeout.
+     */
     CompletableFuture<Void> awaitLeader() {
         CompletableFuture<Void> known = new CompletableFuture<>();
         awaitLeader(known, platform.nanoTime());
@@ -121,7 +124,7 @@ final class Upstreams {
     private void awaitLeader(CompletableFuture<Void> known, long sinceNanos) {
         if (!route.node().leadership().leaderId().isEmpty()) {
             known.complete(null);
-        } else if (platform.nanoTime() - sinceNanos > Upstream.PATIENCE_NANOS) {
+        } else if (platform.nanoTime() - sinceNanos > Upstream.TIMEOUT_NANOS) {
             known.completeExceptionally(new Refusal("TRYAGAIN " + Upstream.NO_LEADER));
         } else {
             Future<?> unused = schedule(() -> awaitLeader(known, sinceNanos), TICK_MILLIS);

@@ -21,8 +21,8 @@ final class Words {
     }
 
     /** Checks the number of words, the command's name included. */
-    static void requireCount(List<String> words, int least, int most) {
-        if (words.size() < least || words.size() > most) {
+    static void requireCount(List<String> words, int min, int max) {
+        if (words.size() < min || words.size() > max) {
             throw wrongCount(words);
         }
     }
@@ -59,7 +59,7 @@ final class Words {
     /**
      * Decodes UTF-8.
      *
-     * @param what the word is, for the error
+     * @param what a description of the word, for the error message
      */
     static String text(String word, String what) {
         try {

@@ -106,7 +106,7 @@ class UpstreamTest {
         CompletableFuture<KeyResult> outcome = onLoop(() -> upstream.transact(WRITE));
         awaitResponses();
 
-        nowNanos.set(Upstream.PATIENCE_NANOS);
+        nowNanos.set(Upstream.TIMEOUT_NANOS);
         onLoop(() -> upstream.tick(nowNanos.get()) && upstream.tick(nowNanos.incrementAndGet()));
         awaitResponses();
         onLoop(() -> upstream.tick(nowNanos.get()));
@@ -154,7 +154,7 @@ class UpstreamTest {
         responses = List.of(inTurn);
         CompletableFuture<KeyResult> outcome = onLoop(() -> upstream.transact(transaction));
         awaitResponses();
-        while (!outcome.isDone() && nowNanos.get() < 2 * Upstream.PATIENCE_NANOS) {
+        while (!outcome.isDone() && nowNanos.get() < 2 * Upstream.TIMEOUT_NANOS) {
             onLoop(() -> upstream.tick(nowNanos.addAndGet(STEP_NANOS)));
             awaitResponses();
         }

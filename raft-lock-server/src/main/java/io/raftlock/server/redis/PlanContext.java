@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The keys and tests of all branches of one command or script, and the work left to find them. */
-final class Questions {
+/**
+ * The state shared by all branches of a {@link Plan}: its keys, its tests and the remaining step
+ * budget.
+ */
+final class PlanContext {
     static final int MAX_STEPS = 100_000;
 
     private final KeyNames names;
@@ -20,7 +23,7 @@ final class Questions {
     private final List<Test> tests = new ArrayList<>(2);
     private int stepsLeft = MAX_STEPS;
 
-    Questions(KeyNames names) {
+    PlanContext(KeyNames names) {
         this.names = names;
     }
 
@@ -69,8 +72,10 @@ final class Questions {
         return 1L << tests.indexOf(test);
     }
 
-    /** Returns the result that a test must have under these assumptions, or null if it is open. */
-    @Nullable Boolean follows(Test test, Guard assumed) {
+    /**
+     * Returns the result that a test must have under these assumptions, or null if it is undecided.
+     */
+    @Nullable Boolean impliedResult(Test test, Guard assumed) {
         for (int at = 0; at < tests.size(); at++) {
             Test other = tests.get(at);
             if (other.key() != test.key()) {
@@ -87,15 +92,15 @@ final class Questions {
     }
 
     /** Whether these assumptions say that a name is free, or which value or version it has. */
-    boolean showsHolder(int key, Guard assumed) {
+    boolean identifiesHolder(int key, Guard assumed) {
         for (int at = 0; at < tests.size(); at++) {
             Test test = tests.get(at);
-            boolean isShown =
+            boolean isIdentified =
                     test.check() == Check.EXISTS
                             ? has(assumed.ifFalse(), at)
                             : has(assumed.ifTrue(), at)
-                                    && (isOfValue(test) || test.check() == Check.VERSION_IS);
-            if (test.key() == key && isShown) {
+                                    && (isValueTest(test) || test.check() == Check.VERSION_IS);
+            if (test.key() == key && isIdentified) {
                 return true;
             }
         }
@@ -106,7 +111,7 @@ final class Questions {
         return (bits >>> test & 1) != 0;
     }
 
-    private static boolean isOfValue(Test test) {
+    private static boolean isValueTest(Test test) {
         return test.check() == Check.VALUE_IS || test.check() == Check.VALUE_STARTS_WITH;
     }
 
@@ -115,12 +120,12 @@ final class Questions {
             case EXISTS -> true;
             case IS_KEY -> given.check() != Check.EXISTS;
             case VALUE_IS, VERSION_IS -> given.equals(test);
-            case VALUE_STARTS_WITH -> isOfValue(given) && given.value().startsWith(test.value());
+            case VALUE_STARTS_WITH -> isValueTest(given) && given.value().startsWith(test.value());
             case TTL_BELOW -> given.check() == Check.TTL_BELOW && given.millis() <= test.millis();
         };
     }
 
     private static boolean excludes(Test given, Test test) {
-        return given.check() == Check.VALUE_IS && isOfValue(test) && !implies(given, test);
+        return given.check() == Check.VALUE_IS && isValueTest(test) && !implies(given, test);
     }
 }
