@@ -99,7 +99,7 @@ final class NodeDescription implements NodeFacts, AutoCloseable {
         return new KeyLimits(
                 nodeConfig.redis().maxTtl().toMillis(),
                 nodeConfig.redis().allowsNoExpiry(),
-                nodeConfig.redisOptions().grace().toMillis(),
+                nodeConfig.redisRestoreGrace().toMillis(),
                 0);
     }
 

@@ -4,6 +4,7 @@ import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.history.LockHistory;
@@ -41,13 +42,14 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
 
     NodeHistory(NodeConfig config, RaftGroup group, NodeClock clock, ServerMetrics metrics) {
         this.metrics = metrics;
+        long sizeBytes = config.get(ConfigKeys.HISTORY_SIZE_MIB).longValue() << 20;
         history =
-                config.history().isEnabled()
+                sizeBytes > 0
                         ? new LockHistory(
                                 new Facts(config.server(), group, clock),
                                 DataDirectory.history(config.server().dataDir()),
-                                config.history().sizeBytes(),
-                                config.history().retention(),
+                                sizeBytes,
+                                config.get(ConfigKeys.HISTORY_RETENTION),
                                 System::currentTimeMillis)
                         : null;
         observer = history == null ? HoldObserver.NONE : history.observer();

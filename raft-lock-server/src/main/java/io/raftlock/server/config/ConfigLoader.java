@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -17,20 +18,18 @@ public final class ConfigLoader {
     private final @Nullable Path file;
     private final @Nullable ConfigYaml yaml;
     private final ConfigVariables variables;
-    private final ConfigValues values;
+    private final BinaryOperator<String> expansion;
 
-    /** Where relative paths start. */
+    /** The base of relative paths. */
     private final Path folder;
 
     ConfigLoader(@Nullable Path file, UnaryOperator<@Nullable String> environment) {
         this.file = file;
         yaml = file == null ? null : new ConfigYaml(file);
         folder = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
-        variables =
-                new ConfigVariables(
-                        environment, yaml == null ? null : yaml.keys(), ConfigYaml.MAPPER);
+        variables = new ConfigVariables(environment, yaml == null ? null : yaml.keys());
         ValueText inFile = new ValueText(environment);
-        values = new ConfigValues((key, text) -> variables.sets(key) ? text : inFile.expand(text));
+        expansion = (key, text) -> variables.sets(key) ? text : inFile.expand(text);
     }
 
     /**
@@ -62,8 +61,7 @@ public final class ConfigLoader {
      * @throws ConfigException if the file cannot be read or its members are wrong
      */
     public static List<ServerConfig.Member> loadMembers(@Nullable Path file) {
-        ConfigLoader loader = of(file);
-        return loader.read(found -> loader.values.members(found.members()));
+        return of(file).read(ConfigValues::members);
     }
 
     /**
@@ -72,8 +70,7 @@ public final class ConfigLoader {
      * @throws ConfigException if the file cannot be read or its secret is wrong
      */
     public static Optional<AdminSecret> loadAdminSecret(@Nullable Path file) {
-        ConfigLoader loader = of(file);
-        return loader.read(loader.values::adminSecret);
+        return of(file).read(values -> values.get(ConfigKeys.ADMIN_SECRET));
     }
 
     /**
@@ -82,8 +79,7 @@ public final class ConfigLoader {
      * @throws ConfigException if the file cannot be read or these settings are wrong
      */
     public static Optional<ServerConfig.Tls> loadTls(@Nullable Path file) {
-        ConfigLoader loader = of(file);
-        return loader.read(found -> loader.values.tls(found.tls(), loader.folder));
+        return of(file).read(ConfigValues::tls);
     }
 
     /**
@@ -93,7 +89,7 @@ public final class ConfigLoader {
      */
     public ServerConfig config() {
         NodeConfig whole = node();
-        return read(found -> whole.serverAlone());
+        return read(values -> whole.serverAlone());
     }
 
     /**
@@ -108,7 +104,7 @@ public final class ConfigLoader {
                     "missing, expected the node's configuration file, or the variables"
                             + " RAFT_LOCK_NODE_ID, RAFT_LOCK_DATA_DIR and RAFT_LOCK_MEMBERS");
         }
-        return read(found -> values.of(found, folder));
+        return read(ConfigValues::node);
     }
 
     /**
@@ -117,7 +113,7 @@ public final class ConfigLoader {
      * @throws ConfigException if the value is wrong
      */
     public Optional<LogLevel> logLevel() {
-        return read(values::logLevel);
+        return read(values -> values.get(ConfigKeys.LOG_LEVEL));
     }
 
     /** Returns the keys whose values come from variables. */
@@ -150,9 +146,9 @@ public final class ConfigLoader {
                 : yaml.locate(wrong);
     }
 
-    private <T> T read(Function<ConfigFile, T> convert) {
+    private <T> T read(Function<ConfigValues, T> convert) {
         try {
-            return convert.apply(variables.merged());
+            return convert.apply(new ConfigValues(variables.merged(), folder, expansion));
         } catch (ConfigException wrong) {
             throw locate(wrong);
         }

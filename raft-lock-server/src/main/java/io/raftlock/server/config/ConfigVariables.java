@@ -1,15 +1,7 @@
 package io.raftlock.server.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
-import io.raftlock.server.config.ConfigFile.MemberEntry;
-
 import org.jspecify.annotations.Nullable;
 
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,36 +11,28 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The keys that environment variables set, such as {@code session.min-ttl} by {@code
  * RAFT_LOCK_SESSION_MIN_TTL}. They take precedence over the file.
  */
 final class ConfigVariables {
-    /** All keys, with dots between levels. */
-    static final List<String> KEYS = keysOf(ConfigFile.class).toList();
+    /** All keys, with dots between levels. A list counts as one key. */
+    static final List<String> KEYS =
+            ConfigKeys.names().stream().map(ConfigVariables::withoutIndex).distinct().toList();
 
     private static final String PREFIX = "RAFT_LOCK_";
-    private static final String MEMBERS = "members";
     private static final Pattern MEMBER = Pattern.compile("([^=/]+)=([^=/]+)/([^=/]+)");
 
     /** What Kubernetes sets in each container for a service such as raft-lock-api. */
     private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|PORT(_.*)?)");
 
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final ObjectMapper mapper;
-    private final ObjectNode inFile;
+    private final RawConfig inFile;
 
-    /**
-     * @param file null if there is none
-     */
-    ConfigVariables(
-            UnaryOperator<@Nullable String> environment,
-            @Nullable ConfigFile file,
-            ObjectMapper mapper) {
-        this.mapper = mapper;
-        inFile = file == null ? mapper.createObjectNode() : mapper.valueToTree(file);
+    /** Reads the variables. The file is null if there is none. */
+    ConfigVariables(UnaryOperator<@Nullable String> environment, @Nullable RawConfig file) {
+        inFile = file == null ? new RawConfig() : file;
         for (String key : KEYS) {
             String value = environment.apply(nameOf(key));
             if (value != null && !value.isBlank() && !isUsedByFile(nameOf(key))) {
@@ -57,19 +41,8 @@ final class ConfigVariables {
         }
         if (file != null) {
             // Operators have it in their shells for commands, perhaps for another cluster.
-            values.remove("admin-secret");
+            values.remove(ConfigKeys.ADMIN_SECRET.name());
         }
-    }
-
-    private static Stream<String> keysOf(Class<?> entry) {
-        return Stream.of(entry.getRecordComponents()).flatMap(ConfigVariables::keysOf);
-    }
-
-    private static Stream<String> keysOf(RecordComponent field) {
-        String key = PropertyNamingStrategies.KebabCaseStrategy.INSTANCE.translate(field.getName());
-        return field.getType().isRecord()
-                ? keysOf(field.getType()).map(inner -> key + "." + inner)
-                : Stream.of(key);
     }
 
     /** Returns the variable for a key. All entries of a list have the same one. */
@@ -81,9 +54,9 @@ final class ConfigVariables {
         return key.replaceFirst("\\[.*", "");
     }
 
-    /** Such a variable means what the file makes of it, as a part of a path for example. */
+    /** A variable that the file expands, for example within a path, does not override a key. */
     private boolean isUsedByFile(String name) {
-        return inFile.toString().contains("${" + name + "}");
+        return inFile.usesVariable(name);
     }
 
     boolean sets(String key) {
@@ -95,46 +68,37 @@ final class ConfigVariables {
     }
 
     /** Returns the keys of the file and of the variables together. */
-    ConfigFile merged() {
-        ObjectNode all = inFile.deepCopy();
+    RawConfig merged() {
+        RawConfig all = inFile.copy();
         values.forEach(
                 (key, text) -> {
-                    JsonNode value = mapper.valueToTree(valueOf(key, text));
-                    int dot = key.indexOf('.');
-                    ObjectNode parent =
-                            dot < 0 ? all : all.withObjectProperty(key.substring(0, dot));
-                    parent.set(key.substring(dot + 1), value);
+                    if (key.equals(RawConfig.MEMBERS)) {
+                        setMembers(all, text);
+                    } else {
+                        all.set(key, text);
+                    }
                 });
-        return mapper.convertValue(all, ConfigFile.class);
+        return all;
     }
 
-    private static Object valueOf(String key, String text) {
-        return switch (key) {
-            case MEMBERS -> members(text);
-            case "api-hosts" -> ValueText.items(text);
-            default -> text;
-        };
-    }
-
-    private static List<MemberEntry> members(String text) {
-        List<MemberEntry> members = new ArrayList<>();
+    private static void setMembers(RawConfig config, String text) {
+        config.clearMembers();
         for (String member : ValueText.items(text)) {
             Matcher parts = MEMBER.matcher(member);
             if (!parts.matches()) {
                 throw new ConfigException(
-                        MEMBERS,
+                        RawConfig.MEMBERS,
                         ("found %s, expected ID=RAFT/CLIENT such as n1=lock1:7101/lock1:7401,"
                                         + " with commas between members")
                                 .formatted(PrintableText.quoted(member)));
             }
-            members.add(new MemberEntry(parts.group(1), parts.group(2), parts.group(3)));
+            config.addMember(parts.group(1), parts.group(2), parts.group(3));
         }
-        return members;
     }
 
     /**
-     * Returns a warning for each variable that begins like that of a key, but is none. It is no
-     * error: commands, scripts and Kubernetes use the same prefix.
+     * Returns a warning for each variable that looks like a misspelled key. This is not an error,
+     * because commands, scripts and Kubernetes use the same prefix.
      */
     List<String> warnings(Set<String> names) {
         List<String> warnings = new ArrayList<>();

@@ -1,8 +1,6 @@
 package io.raftlock.server.config;
 
-import java.lang.reflect.RecordComponent;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,16 +13,8 @@ import java.util.stream.Stream;
  */
 record MissingSpace(int line, String key, String value) {
     private static final String KEYS =
-            Stream.of(
-                            ConfigFile.class,
-                            ConfigFile.MemberEntry.class,
-                            ConfigFile.SessionEntry.class,
-                            ConfigFile.LimitsEntry.class,
-                            ConfigFile.SnapshotEntry.class,
-                            ConfigFile.TlsEntry.class)
-                    .flatMap(level -> Stream.of(level.getRecordComponents()))
-                    .map(RecordComponent::getName)
-                    .map(name -> name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
+            ConfigKeys.names().stream()
+                    .flatMap(name -> Stream.of(name.replace("[]", "").split("\\.", 0)))
                     .collect(Collectors.joining("|"));
 
     private static final Pattern FORM =

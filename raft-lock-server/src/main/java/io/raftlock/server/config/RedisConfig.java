@@ -12,11 +12,8 @@ import java.util.Optional;
  */
 public record RedisConfig(Optional<HostPort> address, Duration maxTtl, boolean allowsNoExpiry) {
     public static final String ADDRESS = "redis-address";
-    static final String MAX_TTL = "redis.max-ttl";
-    static final String ALLOW_NO_EXPIRY = "redis.allow-no-expiry";
-    static final RedisConfig DEFAULT = new RedisConfig(Optional.empty(), Duration.ofDays(1), false);
 
     public RedisConfig {
-        ServerConfig.requireWithin(MAX_TTL, maxTtl, Duration.ofSeconds(1), Duration.ofDays(1));
+        ConfigKeys.REDIS_MAX_TTL.check(maxTtl);
     }
 }

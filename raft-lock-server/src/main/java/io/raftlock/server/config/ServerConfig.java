@@ -1,8 +1,6 @@
 package io.raftlock.server.config;
 
 import static io.raftlock.protocol.ProtocolLimits.MAX_MEMBERS;
-import static io.raftlock.protocol.ProtocolLimits.MAX_SESSION_TTL_MILLIS;
-import static io.raftlock.protocol.ProtocolLimits.MIN_SESSION_TTL_MILLIS;
 
 import io.raftlock.protocol.MemberAddresses;
 
@@ -48,7 +46,6 @@ public record ServerConfig(
         Snapshots snapshot,
         Optional<Tls> tls,
         boolean insecure) {
-    static final String DEFAULT_CLUSTER = "raft-lock";
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     /** Group names that the engine accepts. */
@@ -139,26 +136,15 @@ public record ServerConfig(
 
     /** The bounds of session TTLs that clients may ask for. */
     public record SessionTtls(Duration min, Duration max) {
-        static final SessionTtls DEFAULT =
-                new SessionTtls(Duration.ofSeconds(1), Duration.ofHours(1));
-
         public SessionTtls {
-            requireTtl("session.min-ttl", min);
-            requireTtl("session.max-ttl", max);
+            ConfigKeys.MIN_TTL.check(min);
+            ConfigKeys.MAX_TTL.check(max);
             if (min.compareTo(max) > 0) {
                 throw new ConfigException(
                         "session.min-ttl",
                         "found %s, expected no more than session.max-ttl, which is %s"
                                 .formatted(DurationText.format(min), DurationText.format(max)));
             }
-        }
-
-        private static void requireTtl(String key, Duration ttl) {
-            requireWithin(
-                    key,
-                    ttl,
-                    Duration.ofMillis(MIN_SESSION_TTL_MILLIS),
-                    Duration.ofMillis(MAX_SESSION_TTL_MILLIS));
         }
     }
 
@@ -172,19 +158,10 @@ public record ServerConfig(
      * @param lowDiskMib free disk space below which the node gives up leadership; 0 for never
      */
     public record Limits(int connections, int outstandingCommands, int lowDiskMib) {
-        static final Limits DEFAULT = new Limits(10_000, 16_384, 256);
-        private static final int MAX_CONNECTIONS = 100_000;
-        private static final int MAX_OUTSTANDING_COMMANDS = 65_536;
-        private static final int MAX_LOW_DISK_MIB = 1 << 20;
-
         public Limits {
-            requireWithin("limits.connections", connections, 1, MAX_CONNECTIONS);
-            requireWithin(
-                    "limits.outstanding-commands",
-                    outstandingCommands,
-                    1,
-                    MAX_OUTSTANDING_COMMANDS);
-            requireWithin("limits.low-disk-mib", lowDiskMib, 0, MAX_LOW_DISK_MIB);
+            ConfigKeys.CONNECTIONS.check(connections);
+            ConfigKeys.OUTSTANDING_COMMANDS.check(outstandingCommands);
+            ConfigKeys.LOW_DISK_MIB.check(lowDiskMib);
         }
 
         public long lowDiskBytes() {
@@ -199,19 +176,9 @@ public record ServerConfig(
      * @param margin how many entries must have been applied since the last one
      */
     public record Snapshots(Duration interval, int margin) {
-        static final Snapshots DEFAULT = new Snapshots(Duration.ofMinutes(5), 1_000);
-        private static final int MAX_MARGIN = 100_000_000;
-
         public Snapshots {
-            requireWithin(
-                    "snapshot.interval", interval, Duration.ofSeconds(1), Duration.ofHours(24));
-            if (interval.toMillis() % 1_000 != 0) {
-                throw new ConfigException(
-                        "snapshot.interval",
-                        "found %s, expected whole seconds"
-                                .formatted(DurationText.format(interval)));
-            }
-            requireWithin("snapshot.margin", margin, 0, MAX_MARGIN);
+            ConfigKeys.SNAPSHOT_INTERVAL.check(interval);
+            ConfigKeys.SNAPSHOT_MARGIN.check(margin);
         }
     }
 
@@ -369,25 +336,6 @@ public record ServerConfig(
                     key,
                     "found \"%s\", expected 1 to 64 letters, digits, ., - or _ such as n1"
                             .formatted(id));
-        }
-    }
-
-    private static void requireWithin(String key, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new ConfigException(
-                    key, "found %d, expected a number from %d to %d".formatted(value, min, max));
-        }
-    }
-
-    static void requireWithin(String key, Duration value, Duration min, Duration max) {
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new ConfigException(
-                    key,
-                    "found %s, expected a duration from %s to %s"
-                            .formatted(
-                                    DurationText.format(value),
-                                    DurationText.format(min),
-                                    DurationText.format(max)));
         }
     }
 }

@@ -1,4 +1,7 @@
-/** The configuration of a node: the file and its values. */
+/**
+ * The configuration of a node, from a file, the environment or an application. {@code ConfigKeys}
+ * declares every key.
+ */
 @NullMarked
 package io.raftlock.server.config;
 

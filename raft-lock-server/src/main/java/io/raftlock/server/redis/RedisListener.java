@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.config.ServerConfig;
@@ -83,7 +84,7 @@ public final class RedisListener implements AutoCloseable {
                                 Words.of(config.cluster()),
                                 config.members().size() - 1,
                                 new Master(node, connector, own)),
-                        nodeConfig.redisOptions().databases());
+                        nodeConfig.get(ConfigKeys.REDIS_DATABASES));
         open =
                 new OpenConnections(
                         node,

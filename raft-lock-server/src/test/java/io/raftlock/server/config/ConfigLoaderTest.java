@@ -78,16 +78,21 @@ class ConfigLoaderTest {
         assertThat(config.dataDir()).isEqualTo(Path.of("/var/lib/raft-lock"));
         assertThat(config.raftAddress()).hasToString("h1:7101");
         assertThat(config.clientAddress()).hasToString("h1:7401");
-        assertThat(config.session()).isEqualTo(ServerConfig.SessionTtls.DEFAULT);
-        assertThat(config.limits()).isEqualTo(ServerConfig.Limits.DEFAULT);
-        assertThat(config.snapshot()).isEqualTo(ServerConfig.Snapshots.DEFAULT);
+        assertThat(config.session())
+                .isEqualTo(
+                        new ServerConfig.SessionTtls(Duration.ofSeconds(1), Duration.ofHours(1)));
+        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(10_000, 16_384, 256));
+        assertThat(config.snapshot())
+                .isEqualTo(new ServerConfig.Snapshots(Duration.ofMinutes(5), 1_000));
     }
 
     @Test
     void aGroupWithoutKeysIsLikeNone() throws IOException {
         String empty = VALID.replaceAll("(?s)session:.*limits:", "session:\nlimits:");
 
-        assertThat(load(empty).session()).isEqualTo(ServerConfig.SessionTtls.DEFAULT);
+        assertThat(load(empty).session())
+                .isEqualTo(
+                        new ServerConfig.SessionTtls(Duration.ofSeconds(1), Duration.ofHours(1)));
     }
 
     @Test
@@ -266,6 +271,7 @@ class ConfigLoaderTest {
                     cluster: test            | 'tls: {key: k.pem}'          | :2: tls.certificate: missing, expected a PEM file with the certificate of this node
                     cluster: test            | 'tls: {certificate: c, key: k, authority: a, mode: off}' | :2: tls.mode: found "off", expected required or optional
                     margin: 50               | margin:50                    | :19: margin: found no space after the colon, expected "margin: 50"
+                    cluster: test            | 'redis: {databases:2}'       | :2: databases: found no space after the colon, expected "databases: 2"
                     '{id: n2,'               | '{id:n2,'                    | :8: id: found no space after the colon, expected "id: n2"
                     data-dir: data           | 'data-dir: "data "'          | :3: data-dir: found "data ", expected a path without surrounding spaces
                     data-dir: data           | data-dir: ${DATA_DIR}/a      | :3: data-dir: found ${DATA_DIR}, but the environment variable DATA_DIR is not set: set it for this process, or write the value

@@ -1,0 +1,115 @@
+package io.raftlock.server.config;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A configuration key with its parser, default and bounds. {@link ConfigKeys} declares them all.
+ * Internal, not public API.
+ */
+public final class ConfigKey<T> {
+    private final String name;
+    private final Function<String, T> parser;
+    private final Optional<T> defaultValue;
+    private final String expected;
+    private final Consumer<T> bounds;
+
+    private ConfigKey(
+            String name,
+            Function<String, T> parser,
+            Optional<T> defaultValue,
+            String expected,
+            Consumer<T> bounds) {
+        this.name = name;
+        this.parser = parser;
+        this.defaultValue = defaultValue;
+        this.expected = expected;
+        this.bounds = bounds;
+    }
+
+    /** Creates a key with a default. Parsers reject a text with an IllegalArgumentException. */
+    static <T> ConfigKey<T> of(String name, Function<String, T> parser, T defaultValue) {
+        return new ConfigKey<>(name, parser, Optional.of(defaultValue), "", value -> {});
+    }
+
+    /** Creates a key without a default, which {@code expected} describes if it is missing. */
+    static <T> ConfigKey<T> required(String name, Function<String, T> parser, String expected) {
+        return new ConfigKey<>(name, parser, Optional.empty(), expected, value -> {});
+    }
+
+    static <T> ConfigKey<Optional<T>> optional(String name, Function<String, T> parser) {
+        return of(name, parser.andThen(Optional::of), Optional.empty());
+    }
+
+    static ConfigKey<Boolean> flag(String name, boolean defaultValue) {
+        return of(name, ValueParsers::flag, defaultValue);
+    }
+
+    static ConfigKey<Integer> number(String name, int defaultValue, int min, int max) {
+        return of(name, ValueParsers::number, defaultValue)
+                .where(
+                        value -> value >= min && value <= max,
+                        "a number from " + min + " to " + max);
+    }
+
+    static ConfigKey<Duration> duration(
+            String name, Duration defaultValue, Duration min, Duration max) {
+        return of(name, DurationText::parse, defaultValue)
+                .where(
+                        value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
+                        "a duration from " + format(min) + " to " + format(max));
+    }
+
+    /** Returns this key with a further bound, and its description for error messages. */
+    ConfigKey<T> where(Predicate<T> isValid, String description) {
+        Consumer<T> bound =
+                value -> {
+                    if (!isValid.test(value)) {
+                        throw new ConfigException(
+                                name, "found " + format(value) + ", expected " + description);
+                    }
+                };
+        return new ConfigKey<>(name, parser, defaultValue, expected, bounds.andThen(bound));
+    }
+
+    /** Returns the key of one list entry, such as {@code members[2].id}. */
+    ConfigKey<T> at(int index) {
+        return new ConfigKey<>(
+                name.replace("[]", "[" + index + "]"), parser, defaultValue, expected, bounds);
+    }
+
+    /** Returns the name, with dots between levels and {@code []} after the name of a list. */
+    String name() {
+        return name;
+    }
+
+    boolean isRequired() {
+        return defaultValue.isEmpty();
+    }
+
+    /** Returns the default, or throws a {@link ConfigException} if the key is required. */
+    T defaultValue() {
+        return defaultValue.orElseThrow(
+                () -> new ConfigException(name, "missing, expected " + expected));
+    }
+
+    T parse(String text) {
+        T value = parser.apply(text);
+        check(value);
+        return value;
+    }
+
+    /** Throws a {@link ConfigException} if the value is out of bounds. */
+    void check(T value) {
+        bounds.accept(value);
+    }
+
+    private static String format(Object value) {
+        return value instanceof Duration duration
+                ? DurationText.format(duration)
+                : value.toString();
+    }
+}

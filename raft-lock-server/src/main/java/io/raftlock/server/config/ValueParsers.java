@@ -1,0 +1,65 @@
+package io.raftlock.server.config;
+
+import io.raftlock.server.config.ServerConfig.Tls;
+
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Parsers for configuration values. Each rejects a text with an IllegalArgumentException. */
+final class ValueParsers {
+    private static final Pattern INVISIBLE = Pattern.compile("^ | $|[\\p{C}\\p{Z}&&[^ ]]");
+
+    private ValueParsers() {}
+
+    static Tls.Mode tlsMode(String text) {
+        return switch (text) {
+            case "required" -> Tls.Mode.REQUIRED;
+            case "optional" -> Tls.Mode.OPTIONAL;
+            default ->
+                    throw new IllegalArgumentException(
+                            "found \"%s\", expected required or optional".formatted(text));
+        };
+    }
+
+    static Boolean flag(String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw new IllegalArgumentException(
+                    "found \"%s\", expected true or false".formatted(text));
+        }
+        return Boolean.valueOf(text);
+    }
+
+    static Path path(String text) {
+        if (INVISIBLE.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    "found %s, expected a path without surrounding spaces or invisible characters"
+                            .formatted(PrintableText.quoted(text)));
+        }
+        if (text.startsWith("~")) {
+            // Only a shell expands it: the data would go into a directory named ~.
+            throw new IllegalArgumentException(
+                    "found \"%s\", expected a path without ~, such as /home/me/data"
+                            .formatted(text));
+        }
+        return Path.of(text);
+    }
+
+    /** Parses an address that must mean the same on all nodes. */
+    static HostPort portableAddress(String text) {
+        HostPort address = HostPort.parse(text);
+        if (address.host().contains("%")) {
+            throw new IllegalArgumentException(
+                    "found \"%s\", expected an address without a machine-specific interface name"
+                            .formatted(text));
+        }
+        return address;
+    }
+
+    static Integer number(String text) {
+        if (!text.matches("[0-9]{1,9}")) {
+            throw new IllegalArgumentException(
+                    "found \"%s\", expected a whole number".formatted(text));
+        }
+        return Integer.valueOf(text);
+    }
+}
