@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -69,6 +70,19 @@ class NodePagesTest {
     void aNodeThatOthersReachWithoutTlsSaysSo() {
         assertThat(pages(LEADS, ENOUGH, Optional.of("takes all")).health())
                 .isEqualTo(new Health(true, "n1 leads in term 7; insecure: takes all"));
+    }
+
+    @Test
+    void failedHandshakesAreStillCountedAfterAGarbageCollection() {
+        ReplicatedLog log = new StandingLog(LEADS, new LockStateMachine());
+        AtomicLong failed = new AtomicLong();
+        try (ServerMetrics metrics = new ServerMetrics(log, () -> 0, () -> 0, () -> 0, () -> 0)) {
+            metrics.countHandshakes(failed::get);
+            System.gc();
+            failed.set(3);
+
+            assertThat(metrics.scrape()).contains("raftlock_tls_handshakes_failed_total 3.0");
+        }
     }
 
     @Test

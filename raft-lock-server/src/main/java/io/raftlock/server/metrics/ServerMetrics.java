@@ -300,9 +300,10 @@ public final class ServerMetrics implements AutoCloseable {
      * @param failed supplies the count since startup
      */
     public void countHandshakes(LongSupplier failed) {
-        FunctionCounter.builder("raftlock.tls.handshakes.failed", failed, LongSupplier::getAsLong)
-                .description("TLS handshakes that failed since the start")
-                .register(registry);
+        functionCounter(
+                "raftlock.tls.handshakes.failed",
+                "TLS handshakes that failed since the start",
+                metrics -> (double) failed.getAsLong());
     }
 
     private Counter counter(String name, String help, String tag, String value) {
@@ -316,6 +317,7 @@ public final class ServerMetrics implements AutoCloseable {
         Gauge.builder(name, of, value).description(help).strongReference(true).register(registry);
     }
 
+    /** Micrometer references the counted object weakly, so it must be one that lives as long. */
     private void functionCounter(String name, String help, ToDoubleFunction<ServerMetrics> count) {
         FunctionCounter.builder(name, this, count).description(help).register(registry);
     }
