@@ -72,6 +72,23 @@ class LocalHoldsTest extends SimulatedClient {
     }
 
     @Test
+    void aTryReportsALocalHoldAsHeldAndNotAsAnOutage() throws Exception {
+        beginOutage();
+        try (Caller a = new Caller(loop);
+                Caller b = new Caller(loop)) {
+            a.finish(startLocking(a));
+            assertThat(b.finishNow(b.start(() -> lock.tryLock(Duration.ZERO, LOCAL)))).isFalse();
+            assertThat(b.call(() -> lock.tryLock(Duration.ofSeconds(1), LOCAL.failIfUnavailable())))
+                    .isFalse();
+
+            endOutage();
+            assertThat(b.finishNow(b.start(() -> lock.tryLock()))).isFalse();
+            a.run(lock::unlock);
+            assertThat(b.call(() -> lock.tryLock())).isTrue();
+        }
+    }
+
+    @Test
     void aThreadThatMayRelyOnTheClustersLockIsNotJoined() throws Exception {
         try (Caller a = new Caller(loop);
                 Caller b = new Caller(loop)) {

@@ -55,12 +55,20 @@ final class LocalHolds implements Lender {
         this.submit = submit;
     }
 
-    /** Queues the call if one of its locks is held locally, and returns whether it did. */
+    /**
+     * Returns whether one of the call's locks is held locally. If so, queues the call, or completes
+     * it without the lock if it may not wait.
+     */
     boolean await(AcquireCall call) {
         if (holds.isEmpty() || call.lock().names().stream().noneMatch(holds::containsKey)) {
             return false;
         }
-        waiting.add(call);
+        if (call.mayQueue()) {
+            call.setBehindLocalHold(true);
+            waiting.add(call);
+        } else {
+            boolean unused = call.complete(Optional.empty());
+        }
         return true;
     }
 
@@ -101,6 +109,7 @@ final class LocalHolds implements Lender {
         holds.remove(hold.name());
         List<AcquireCall> next = waiting();
         waiting.clear();
+        next.forEach(call -> call.setBehindLocalHold(false));
         next.forEach(submit);
     }
 

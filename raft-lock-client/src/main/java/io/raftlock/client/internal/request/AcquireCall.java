@@ -48,6 +48,7 @@ public final class AcquireCall extends NumberedRequest {
     private @Nullable EarlyRecall earlyRecall;
     private long precedingRelease;
     private boolean triesFirst;
+    private boolean isBehindLocalHold;
 
     /** Set before the call is shared with other threads. */
     private @Nullable Supplier<RuntimeException> unavailable;
@@ -284,6 +285,11 @@ public final class AcquireCall extends NumberedRequest {
         queued();
     }
 
+    /** Sets whether the call waits for a hold that this client granted during an outage. */
+    public void setBehindLocalHold(boolean isBehind) {
+        isBehindLocalHold = isBehind;
+    }
+
     /** Whether the cluster or a local queue has found the lock taken. */
     public boolean isQueued() {
         return stage == Stage.QUEUED;
@@ -296,7 +302,7 @@ public final class AcquireCall extends NumberedRequest {
 
     private void end() {
         Supplier<RuntimeException> failure = failure();
-        if (failure == null && !isKnownToBeTaken()) {
+        if (failure == null && !isBehindLocalHold && !isKnownToBeTaken()) {
             failure = unavailable;
         }
         if (failure == null ? complete(Optional.empty()) : fail(failure)) {
