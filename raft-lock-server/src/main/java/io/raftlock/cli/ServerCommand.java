@@ -184,7 +184,7 @@ final class ServerCommand implements Callable<Integer> {
      * threads.
      */
     private void stopAfterRemoval(String message) {
-        LOG.warn("stops for good: {}", message);
+        LOG.warn("shutting down permanently: {}", message);
         exitCode = ExitCode.REMOVED;
         new Thread(this::stop, "leave").start();
     }

@@ -1,4 +1,4 @@
-/** Stall detection, and the handover of leadership by a stalled leader. See docs/design.md. */
+/** Stall detection, and the handover of leadership by a stalled leader. See docs/design-raft.md. */
 @NullMarked
 package io.raftlock.server.raft.progress;
 
