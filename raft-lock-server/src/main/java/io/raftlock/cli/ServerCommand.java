@@ -212,7 +212,7 @@ final class ServerCommand implements Callable<Integer> {
         try {
             closing.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException interrupted) {
-            LOG.warn("interrupted while the node stops");
+            LOG.warn("interrupted while the node was stopping");
         }
         if (closing.isAlive()) {
             LOG.warn(

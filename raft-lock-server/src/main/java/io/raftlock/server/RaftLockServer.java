@@ -328,7 +328,7 @@ public final class RaftLockServer implements AutoCloseable {
 
     private void stop(Runnable stopLog) {
         if (closing.compareAndSet(false, true)) {
-            LOG.info("node {} stops", config.nodeId());
+            LOG.info("node {} is stopping", config.nodeId());
             stopLog.run();
             closeWithoutLog();
             LOG.info("node {} has stopped", config.nodeId());

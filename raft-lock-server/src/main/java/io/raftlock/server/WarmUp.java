@@ -30,7 +30,7 @@ final class WarmUp {
             LeaderWarmUp.run();
             ClassPreloader.load();
         } catch (Exception | LinkageError failure) {
-            LOG.debug("The warm-up has failed, so the first election takes longer", failure);
+            LOG.debug("The warm-up failed, so the first election will take longer", failure);
         }
     }
 }

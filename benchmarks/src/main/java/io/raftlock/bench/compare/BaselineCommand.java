@@ -30,7 +30,10 @@ import java.util.concurrent.Callable;
             "       bench-against --baseline-yaml LINE [OPTIONS]"
         },
         description = {
-            "Compares this build with that of a commit, each with its own nodes and client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and get the same loads in pairs of turns. Each load begins with half as many pairs again, which are not counted."
+            "Compares this build with that of a commit, each with its own nodes and"
+                    + " client. Both clusters run side by side, at 127.0.0.1 and 127.0.0.2, and"
+                    + " get the same loads in paired runs. Each load begins with 50%% extra pairs"
+                    + " as a warm-up, which are not counted."
         })
 public final class BaselineCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
@@ -46,7 +49,9 @@ public final class BaselineCommand implements Callable<Integer> {
             names = "--baseline-yaml",
             paramLabel = "LINE",
             description =
-                    "for the configuration of the baseline's nodes, such as 'history: {size-mib: 0}'; may be repeated. In place of COMMIT, it compares this build with itself")
+                    "line to add to the configuration of the baseline's nodes, such as"
+                            + " 'history: {size-mib: 0}'; may be repeated. In place of COMMIT, it"
+                            + " compares this build with itself")
     private List<String> baselineYaml = new ArrayList<>();
 
     @Option(
@@ -55,7 +60,7 @@ public final class BaselineCommand implements Callable<Integer> {
             paramLabel = "CELL",
             converter = CellConverter.class,
             defaultValue = "blocking:1,blocking:16,async:256,hot:16",
-            description = "what load: blocking:N, async:N or hot:N (default: ${DEFAULT-VALUE})")
+            description = "workloads: blocking:N, async:N or hot:N (default: ${DEFAULT-VALUE})")
     private List<Cell> cells = List.of();
 
     @CommandLine.Mixin private Turns turns = new Turns(45);
@@ -106,7 +111,7 @@ public final class BaselineCommand implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%nMedians of %d pairs; in parentheses, the middle half.%n%n%s",
+                "%nMedians of %d pairs; in parentheses, the interquartile range.%n%n%s",
                 turns.repeats(), table.text());
         return 0;
     }
@@ -114,7 +119,7 @@ public final class BaselineCommand implements Callable<Integer> {
     private SystemUnderLoad start(
             Distribution build, List<Path> clients, List<String> yaml, Path folder, String host)
             throws IOException {
-        System.out.println("starting and heating " + build.jar());
+        System.out.println("starting and warming up " + build.jar());
         PeerSystem system = PeerSystem.RAFT_LOCK;
         return SystemUnderLoad.start(
                 system,

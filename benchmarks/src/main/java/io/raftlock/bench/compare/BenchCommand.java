@@ -35,13 +35,14 @@ import java.util.stream.Collectors;
         name = "bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts raft-lock and each other system that is there on this machine, puts the same"
-                    + " loads on them in turn and repeatedly, and writes versions, settings and medians"
-                    + " (results.md), all figures (rows.csv) and a plot (rates.svg).",
-            "Redis and etcd are taken from the PATH (apt-get install redis-server etcd-server);"
-                    + " a system that is missing is named and left out.",
-            "If a system that is there gives no figure for something, the tables say so and why,"
-                    + " and the exit code is 1."
+            "Starts raft-lock and every other system installed on this machine, puts"
+                    + " the same loads on them in turn and repeatedly, and writes versions,"
+                    + " settings and medians (results.md), all figures (rows.csv) and a plot"
+                    + " (rates.svg).",
+            "Redis and etcd are taken from the PATH (apt-get install redis-server"
+                    + " etcd-server); a system that is missing is reported and skipped.",
+            "If an installed system gives no result for a measurement, the tables say"
+                    + " why, and the exit code is 1."
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -50,7 +51,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "which ones, of ${COMPLETION-CANDIDATES} (default: all)")
+            description = "systems to measure: ${COMPLETION-CANDIDATES} (default: all)")
     private List<PeerSystem> systems = List.of(PeerSystem.values());
 
     @Option(
@@ -60,18 +61,17 @@ public final class BenchCommand implements Callable<Integer> {
             defaultValue =
                     "blocking:1,blocking:16,blocking:64,blocking:256,renew:16,procs:8,async:256,async:2048,hot:16,hot:256,open:64@100,open:64@500,open:64@2000",
             description =
-                    "what load: blocking:N, async:N, hot:N (all want one lock), renew:N (of ten"
-                            + " operations nine are renewals), procs:N (a process for each) or"
-                            + " open:N@RATE"
-                            + " (default: ${DEFAULT-VALUE})")
+                    "workloads: blocking:N, async:N, hot:N (all contend for one lock),"
+                            + " renew:N (nine in ten operations are renewals), procs:N (one"
+                            + " process per caller) or open:N@RATE (default: ${DEFAULT-VALUE})")
     private List<Cell> cells = List.of();
 
     @Option(
             names = "--repeats",
             paramLabel = "N",
             description =
-                    "how often each system has its turn with each load, but with procs:N three times"
-                            + " at most (default: ${DEFAULT-VALUE})")
+                    "runs per system and workload; at most three for procs:N (default:"
+                            + " ${DEFAULT-VALUE})")
     private int repeats = 20;
 
     @Option(
@@ -79,14 +79,14 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "CELL=N",
             description =
-                    "other numbers of repeats for some loads, such as blocking:1=15,procs:8=1")
+                    "repeat counts for specific workloads, such as" + " blocking:1=15,procs:8=1")
     private Map<Cell, Integer> cellRepeats = new LinkedHashMap<>();
 
     @Option(
             names = "--heat",
             paramLabel = "SECONDS",
             description =
-                    "load on a system before all measurements, in thirds: blocking:64, async:256"
+                    "initial warm-up time per system, in thirds: blocking:64, async:256"
                             + " (or blocking:256), and hot:16. Each variant of a system gets a"
                             + " quarter of this time on top (default: ${DEFAULT-VALUE})")
     private int heatSeconds = 50;
@@ -94,7 +94,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "MILLIS",
-            description = "load before each measurement (default: ${DEFAULT-VALUE})")
+            description = "warm-up time before each measurement (default: ${DEFAULT-VALUE})")
     private int warmUpMillis = 300;
 
     @Option(
@@ -112,7 +112,9 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--folder",
             paramLabel = "FOLDER",
-            description = "for data and figures (default: a new one in benchmarks/target/bench)")
+            description =
+                    "directory for data and results (default: a new one in"
+                            + " benchmarks/target/bench)")
     private Path folder = newFolder();
 
     /** Returns where the data and figures of a run that begins now belong. */
@@ -187,8 +189,8 @@ public final class BenchCommand implements Callable<Integer> {
             return 0;
         }
         System.err.printf(
-                "bench: figures are missing of %s: see the end of %s, what was printed above, and"
-                        + " the logs of the servers beside that file%n",
+                "bench: results are missing for %s: see the end of %s, the output"
+                        + " above, and the server logs beside that file%n",
                 figures.missing().stream()
                         .map(each -> each.system().label())
                         .distinct()

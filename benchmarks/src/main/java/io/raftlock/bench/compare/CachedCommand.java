@@ -69,14 +69,14 @@ public final class CachedCommand implements Callable<Integer> {
             try (Peer redisson = PeerSystem.REDISSON.connect(redis.endpoints(), 1)) {
                 rates = rates(caching, plain, redisson);
             }
-            System.out.println("heating and measuring first acquires");
+            System.out.println("warming up and measuring first acquires");
             String unused = firstAcquires(caching, plain, turns.heat());
             String waits =
                     firstAcquires(caching, plain, turns.measure().multipliedBy(turns.repeats()));
             nodes.requireAlive();
             redis.requireAlive();
             System.out.printf(
-                    "%nMedians; in parentheses, the middle half.%n%n%s%n%s", rates, waits);
+                    "%nMedians; in parentheses, the interquartile range.%n%n%s%n%s", rates, waits);
         }
         return 0;
     }
@@ -108,7 +108,7 @@ public final class CachedCommand implements Callable<Integer> {
                                 PeerLock.of(plain.lock("plain"))),
                         redis);
         for (Way way : ways) {
-            System.out.println("heating " + way.name);
+            System.out.println("warming up " + way.name);
             double unused = rate(way.lock, turns.heat());
         }
         for (int turn = 1; turn <= turns.repeats(); turn++) {

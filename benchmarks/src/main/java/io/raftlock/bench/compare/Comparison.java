@@ -139,7 +139,7 @@ final class Comparison {
     private void measure(PeerSystem system, int repeat, Cell cell) throws IOException {
         SystemUnderLoad one = running.get(system.base());
         if (one == null) {
-            miss(system, repeat, cell, givenUp.getOrDefault(system.base(), "it does not run"));
+            miss(system, repeat, cell, givenUp.getOrDefault(system.base(), "it is not running"));
             return;
         }
         Measurement measured;
@@ -175,7 +175,9 @@ final class Comparison {
 
     /** Who does not start is left out from then on: each further attempt would take minutes. */
     private void start(PeerSystem system) {
-        out.printf("%s: start, and %d s of load%n", system.label(), settings.heat().toSeconds());
+        out.printf(
+                "%s: starting, then warming up for %d s%n",
+                system.label(), settings.heat().toSeconds());
         starts++;
         try {
             Path own = folder.resolve("%s-%d".formatted(system, starts));

@@ -13,14 +13,14 @@ final class Turns {
             names = "--heat",
             paramLabel = "SECONDS",
             converter = Positive.class,
-            description = "load on each before all measurements (default: ${DEFAULT-VALUE})")
+            description = "initial warm-up time per system (default: ${DEFAULT-VALUE})")
     private int heatSeconds;
 
     @Option(
             names = "--repeats",
             paramLabel = "N",
             converter = Positive.class,
-            description = "turns of each (default: ${DEFAULT-VALUE})")
+            description = "runs per system (default: ${DEFAULT-VALUE})")
     private int repeats = 20;
 
     @Option(
@@ -40,7 +40,7 @@ final class Turns {
         public Integer convert(String text) {
             if (!text.matches("[1-9][0-9]{0,8}")) {
                 throw new CommandLine.TypeConversionException(
-                        "found \"%s\", expected a whole number from 1 on".formatted(text));
+                        "found \"%s\", expected a positive integer".formatted(text));
             }
             return Integer.valueOf(text);
         }

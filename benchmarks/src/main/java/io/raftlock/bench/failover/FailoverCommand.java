@@ -26,14 +26,15 @@ import java.util.concurrent.Callable;
         name = "failover",
         mixinStandardHelpOptions = true,
         description = {
-            "Lets the leaders of raft-lock, ZooKeeper and etcd fail in turn, under clients that"
-                    + " acquire and release locks all the time. Writes the longest time that a client"
-                    + " had no grant, with versions and settings (results.md), each run (rows.csv)"
-                    + " and a plot (outages.svg). raft-lock has its defaults; the others have"
-                    + " timeouts to match.",
+            "Makes the leaders of raft-lock, ZooKeeper and etcd fail in turn, while"
+                    + " clients continuously acquire and release locks. Writes the longest time"
+                    + " that a client had no grant, with versions and settings (results.md), each"
+                    + " run (rows.csv) and a plot (outages.svg). raft-lock has its defaults; the"
+                    + " others have timeouts to match.",
             "With --members, members of raft-lock are replaced, added and removed instead (members.md).",
-            "CUT runs each server in a network namespace of its own, which takes root, ip"
-                    + " (apt-get install iproute2) and nsenter; without them it is left out."
+            "CUT runs each server in a network namespace of its own, which requires"
+                    + " root, ip (apt-get install iproute2) and nsenter; without them it is left"
+                    + " out."
         })
 public final class FailoverCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -42,7 +43,7 @@ public final class FailoverCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "which ones (default: ${DEFAULT-VALUE})",
+            description = "systems to measure (default: ${DEFAULT-VALUE})",
             defaultValue = "RAFT_LOCK,ZOOKEEPER,ETCD")
     private List<PeerSystem> systems = List.of();
 
@@ -56,7 +57,7 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "how often (default: ${DEFAULT-VALUE})")
+            description = "number of runs (default: ${DEFAULT-VALUE})")
     private int runs = 20;
 
     @Option(
@@ -74,19 +75,21 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--heat",
             paramLabel = "SECONDS",
-            description = "load on a new cluster before its first run (default: ${DEFAULT-VALUE})")
+            description =
+                    "warm-up time for a new cluster before its first run (default:"
+                            + " ${DEFAULT-VALUE})")
     private int heatSeconds = 10;
 
     @Option(
             names = "--steady",
             paramLabel = "MILLIS",
-            description = "load before each fault (default: ${DEFAULT-VALUE})")
+            description = "warm-up time before each fault (default: ${DEFAULT-VALUE})")
     private int steadyMillis = 3_000;
 
     @Option(
             names = "--fault-length",
             paramLabel = "SECONDS",
-            description = "of PAUSE and CUT (default: ${DEFAULT-VALUE})")
+            description = "duration of PAUSE and CUT (default: ${DEFAULT-VALUE})")
     private int faultSeconds = 10;
 
     @Option(
@@ -101,7 +104,8 @@ public final class FailoverCommand implements Callable<Integer> {
             names = "--folder",
             paramLabel = "FOLDER",
             description =
-                    "for figures and the servers' data (default: benchmarks/target/failover-PID)")
+                    "directory for results and server data (default:"
+                            + " benchmarks/target/failover-PID)")
     private Path folder =
             Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
                     .resolveSibling("failover-" + ProcessHandle.current().pid());

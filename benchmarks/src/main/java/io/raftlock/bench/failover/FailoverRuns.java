@@ -81,7 +81,8 @@ final class FailoverRuns implements AutoCloseable {
         ClusterUnderFault cluster = running.get(contender);
         if (cluster == null) {
             System.out.printf(
-                    "%s: start, and %d s of load%n", contender.label(), timing.heat().toSeconds());
+                    "%s: starting, then warming up for %d s%n",
+                    contender.label(), timing.heat().toSeconds());
             Path own = Files.createTempDirectory(folder, contender.id() + "-");
             cluster =
                     new ClusterUnderFault(

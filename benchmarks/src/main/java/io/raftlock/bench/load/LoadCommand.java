@@ -19,9 +19,9 @@ import java.util.concurrent.Callable;
         name = "load",
         mixinStandardHelpOptions = true,
         description = {
-            "Puts closed-loop load on a running cluster: each caller acquires and releases a lock of"
-                    + " its own, again and again. Prints cycles (acquire and release) per second"
-                    + " and how long they took."
+            "Puts closed-loop load on a running cluster: each caller acquires and"
+                    + " releases its own lock repeatedly. Prints cycles (acquire and release) per"
+                    + " second and how long they took."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -65,7 +65,7 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "load before each measurement (default: ${DEFAULT-VALUE})")
+            description = "warm-up time before each measurement (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 5;
 
     @Option(
@@ -110,7 +110,7 @@ public final class LoadCommand implements Callable<Integer> {
         Optional<LockGrant> grant = first.client().lock("load/first").tryAcquire(FIRST_GRANT_BOUND);
         if (grant.isEmpty()) {
             throw new LoadFailure(
-                    "no lock to be had within %d s from %s"
+                    "no lock could be acquired within %d s from %s"
                             .formatted(
                                     FIRST_GRANT_BOUND.toSeconds(), String.join(", ", endpoints)));
         }

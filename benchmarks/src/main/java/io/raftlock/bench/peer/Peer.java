@@ -13,7 +13,7 @@ public interface Peer extends AutoCloseable {
      */
     default AsyncPeerLock asyncLock(String name) {
         throw new UnsupportedOperationException(
-                getClass().getSimpleName() + " has only methods that block");
+                getClass().getSimpleName() + " has only blocking methods");
     }
 
     /**

@@ -37,16 +37,16 @@ public final class PollersCommand implements Callable<Integer> {
     @Option(
             names = "--interval",
             paramLabel = "MILLIS",
-            description = "between the polls of a connection (default: ${DEFAULT-VALUE})")
+            description = "interval between polls on a connection (default: ${DEFAULT-VALUE})")
     private long intervalMillis = 100;
 
-    @Option(names = "--turns", description = "for each build (default: ${DEFAULT-VALUE})")
+    @Option(names = "--turns", description = "turns per build (default: ${DEFAULT-VALUE})")
     private int turns = 5;
 
     @Option(
             names = "--measure",
             paramLabel = "MILLIS",
-            description = "of each measurement (default: ${DEFAULT-VALUE})")
+            description = "length of each measurement (default: ${DEFAULT-VALUE})")
     private long measureMillis = 3_000;
 
     @Option(

@@ -56,7 +56,7 @@ final class ManyLocks {
         take(room, UNDER_WAY, end);
         Throwable thrown = failure.get();
         if (thrown != null) {
-            throw new LoadFailure("a lock was not to be had", thrown);
+            throw new LoadFailure("a lock could not be acquired", thrown);
         }
     }
 
@@ -69,7 +69,7 @@ final class ManyLocks {
     private static void take(Semaphore room, int permits, long endNanos)
             throws InterruptedException {
         if (!room.tryAcquire(permits, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw new LoadFailure("locks are not acquired in time");
+            throw new LoadFailure("locks were not acquired in time");
         }
     }
 }

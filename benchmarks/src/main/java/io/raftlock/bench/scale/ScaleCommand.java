@@ -20,66 +20,71 @@ import java.util.concurrent.Callable;
         name = "scale",
         mixinStandardHelpOptions = true,
         description = {
-            "Fills clusters of its own with sessions, with locks that are held, with waiters for one"
-                    + " lock and with names that are used once, one cluster for each, and measures"
-                    + " what that costs: prints figures, and writes a table (results.md) and all"
-                    + " figures (rows.csv).",
-            "A number of 0 leaves something out. All of it takes half an hour or more."
+            "Fills its own clusters with sessions, held locks, waiters for one lock and"
+                    + " single-use names, one cluster for each, and measures what that costs:"
+                    + " prints figures, and writes a table (results.md) and all figures"
+                    + " (rows.csv).",
+            "A count of 0 skips that scenario. A full run takes half an hour or more."
         })
 public final class ScaleCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
     @Parameters(
             paramLabel = "SCENARIO",
-            description = "only these, named like their options, such as lists (default: all)")
+            description =
+                    "scenarios to run, named after their options, such as lists (default: all)")
     private List<String> only = new ArrayList<>();
 
     @Option(
             names = "--idle",
             paramLabel = "N",
-            description = "clusters that do nothing (default: ${DEFAULT-VALUE})")
+            description = "idle clusters (default: ${DEFAULT-VALUE})")
     private int idle = 1;
 
     @Option(
             names = "--sessions",
             paramLabel = "N",
-            description = "that do nothing but live (default: ${DEFAULT-VALUE})")
+            description = "idle sessions (default: ${DEFAULT-VALUE})")
     private int sessions = 100_000;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
             description =
-                    "of these sessions, which send as many keep-alives as all would; a process may"
-                            + " have as many as files (default: ${DEFAULT-VALUE})")
+                    "connections for these sessions, which send as many keep-alives as"
+                            + " all sessions would; bounded by the open-file limit (default:"
+                            + " ${DEFAULT-VALUE})")
     private int connections = 15_000;
 
     @Option(
             names = "--locks",
             paramLabel = "N",
             description =
-                    "held at once; with snapshots and restarts of nodes (default: ${DEFAULT-VALUE})")
+                    "locks held at once; with snapshots and restarts of nodes (default:"
+                            + " ${DEFAULT-VALUE})")
     private int locks = 1_000_000;
 
     @Option(
             names = "--lists",
             paramLabel = "N",
             description =
-                    "held locks that \"raft-lock locks\" pages through beside acquires (default: ${DEFAULT-VALUE})")
+                    "held locks that \"raft-lock locks\" pages through during acquires"
+                            + " (default: ${DEFAULT-VALUE})")
     private int listed = 1_000_000;
 
     @Option(
             names = "--list-pairs",
             paramLabel = "N",
-            description = "of measurements with and without lists (default: ${DEFAULT-VALUE})")
+            description =
+                    "pairs of measurements with and without lists (default: ${DEFAULT-VALUE})")
     private int listPairs = 4;
 
     @Option(
             names = "--waiters",
             paramLabel = "N",
             description =
-                    "for one lock that goes from owner to owner; with ten and with a tenth too"
-                            + " (default: ${DEFAULT-VALUE})")
+                    "waiters for one contended lock; also measured with ten and with a"
+                            + " tenth as many (default: ${DEFAULT-VALUE})")
     private int waiters = 10_000;
 
     @Option(
@@ -99,35 +104,38 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--names",
             paramLabel = "N",
-            description = "locked and unlocked once each (default: ${DEFAULT-VALUE})")
+            description = "names locked and unlocked once each (default: ${DEFAULT-VALUE})")
     private int names = 5_000_000;
 
     @Option(
             names = "--growth-locks",
             paramLabel = "N",
             description =
-                    "held while another is acquired and released again and again; measured with"
-                            + " none, a hundredth and a tenth too (default: ${DEFAULT-VALUE})")
+                    "locks held while another is repeatedly acquired and released;"
+                            + " measured with none, a hundredth and a tenth too (default:"
+                            + " ${DEFAULT-VALUE})")
     private int growthLocks = 1_000_000;
 
     @Option(
             names = "--growth-sessions",
             paramLabel = "N",
-            description = "as --growth-locks, of sessions (default: ${DEFAULT-VALUE})")
+            description = "like --growth-locks, for sessions (default: ${DEFAULT-VALUE})")
     private int growthSessions = 10_000;
 
     @Option(
             names = "--growth-waiters",
             paramLabel = "N",
             description =
-                    "as --growth-locks, of waiters for one other lock (default: ${DEFAULT-VALUE})")
+                    "like --growth-locks, for waiters for one other lock (default:"
+                            + " ${DEFAULT-VALUE})")
     private int growthWaiters = 10_000;
 
     @Option(
             names = "--folder",
             paramLabel = "FOLDER",
             description =
-                    "for the nodes' logs and the figures (default: benchmarks/target/scale-PID)")
+                    "directory for node logs and results (default:"
+                            + " benchmarks/target/scale-PID)")
     private Path folder =
             Path.of(System.getProperty("raftlock.bench.folder", "target/bench"))
                     .resolveSibling("scale-" + ProcessHandle.current().pid());

@@ -53,7 +53,7 @@ final class SnapshotWatch {
             // A caller that waits for an answer at the end gets it first.
             Gaps gaps = new Gaps(answers.end());
             if (nodes.awaitLeader() != leader) {
-                throw new LoadFailure("another node leads after the snapshots than before");
+                throw new LoadFailure("the leader changed during the snapshots");
             }
             String log = nodes.log(leader).substring(logged);
             return new Seen(snapshots, gaps, CollectorLog.longestPauseMillis(log));

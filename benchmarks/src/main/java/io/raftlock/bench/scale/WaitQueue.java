@@ -71,9 +71,9 @@ final class WaitQueue implements Ballast {
         try {
             return holder.get(BOUND.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new LoadFailure("a lock does not go from owner to owner", e);
+            throw new LoadFailure("a lock was not handed off", e);
         } catch (TimeoutException e) {
-            throw new LoadFailure("a lock does not go from owner to owner in time", e);
+            throw new LoadFailure("a lock was not handed off in time", e);
         }
     }
 

@@ -61,7 +61,7 @@ public final class TlsCostCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "load on each cluster before the first pair")
+            description = "warm-up time per cluster before the first pair")
     private int warmUpSeconds = 55;
 
     @Option(names = "--measure", paramLabel = "SECONDS", description = "length of each measurement")
@@ -71,7 +71,8 @@ public final class TlsCostCommand implements Callable<Integer> {
             names = "--profile",
             paramLabel = "SECONDS",
             description =
-                    "how long Flight Recorder samples the nodes with TLS in the end; 0 for not at all")
+                    "how long Flight Recorder samples the nodes with TLS at the end; 0"
+                            + " to disable")
     private int profileSeconds = 15;
 
     /** Runs the command and ends the process with its exit code. */

@@ -221,7 +221,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                 throws InterruptedException {
             cluster.makeLeader(leader, commands);
             long rounds = load.rounds() + ROUNDS_PER_LEADER;
-            Await.until("the load goes on", Expect.BOUND, () -> load.rounds() >= rounds);
+            Await.until("the load continues", Expect.BOUND, () -> load.rounds() >= rounds);
             print(
                     "%d of 3 upgraded, %s leads".formatted(upgraded, leader),
                     load.paused(cluster::awaitEqualDigests));

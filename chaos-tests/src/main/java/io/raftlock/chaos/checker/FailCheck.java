@@ -21,7 +21,8 @@ final class FailCheck extends Check {
         super(
                 7,
                 "failures have no effect",
-                "a call that certainly failed leaves no hold, and a refused release has no effect",
+                "a call that definitely failed leaves no hold, and a refused release"
+                        + " has no effect",
                 "failed calls");
     }
 

@@ -27,7 +27,7 @@ public final class InternalCheck extends Check {
                 "no internal failure",
                 "no process exits by itself, and no log has an error that the schedule does not"
                         + " explain",
-                "starts of nodes");
+                "node starts");
     }
 
     @Override

@@ -112,7 +112,7 @@ public final class LivenessCheck extends Check {
                         findings);
             } else if (!call.isAnswered() && clientNanos >= stopNanos) {
                 report(
-                        "%s had not come back when the run ended, after %,d ms"
+                        "%s had not returned when the run ended, after %,d ms"
                                 .formatted(call, window.length().toMillis()),
                         call,
                         findings);

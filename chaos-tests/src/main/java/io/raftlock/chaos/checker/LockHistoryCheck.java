@@ -7,7 +7,8 @@ final class LockHistoryCheck extends Check {
         super(
                 33,
                 "lock history",
-                "no node's history invents or doubles a hold, or lacks a loss outside its gaps",
+                "no node's history invents or duplicates a hold, or omits a loss"
+                        + " outside its gaps",
                 "records");
     }
 

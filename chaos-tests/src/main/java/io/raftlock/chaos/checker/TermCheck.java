@@ -15,7 +15,7 @@ final class TermCheck extends Check {
                 9,
                 "terms",
                 "a term has at most one leader, and no node's term decreases",
-                "status reports of nodes");
+                "node status reports");
     }
 
     @Override

@@ -205,7 +205,7 @@ public final class ClientProcess implements Victim, AutoCloseable {
 
     private ClientLife running() {
         if (!isRunning()) {
-            throw new IllegalStateException(name() + " does not run");
+            throw new IllegalStateException(name() + " is not running");
         }
         return last();
     }

@@ -31,7 +31,7 @@ record LoopbackPlan(int net, List<String> nodes, List<String> others) {
             throw new IllegalArgumentException("too many hosts: " + nodes + ", " + others);
         }
         if (names(nodes, others).stream().distinct().count() < nodes.size() + others.size()) {
-            throw new IllegalArgumentException("a name comes twice: " + nodes + ", " + others);
+            throw new IllegalArgumentException("duplicate name: " + nodes + ", " + others);
         }
     }
 

@@ -323,7 +323,7 @@ final class Driver {
         List<String> faults = timeline.now();
         progress.show(
                 Duration.ofNanos(nowNanos - beganNanos),
-                "%s, %d ops/s, %s, %d of %d up, %d complaints%s"
+                "%s, %d ops/s, %s, %d of %d up, %d anomalies%s"
                         .formatted(
                                 phase.toString().toLowerCase(Locale.ROOT),
                                 answered - answeredBefore,

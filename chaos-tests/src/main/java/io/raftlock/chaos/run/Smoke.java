@@ -62,7 +62,7 @@ public final class Smoke {
         if (why.isEmpty()) {
             return new Trial(first.verdict() == Verdict.PASSED, first.summary());
         }
-        out.printf("once more, because %s; the first run stays in %s%n", why.get(), own);
+        out.printf("once more, because %s; the first run is kept in %s%n", why.get(), own);
         ChaosRun.Result second = once.run(again);
         return new Trial(
                 second.verdict() == Verdict.PASSED,
@@ -86,7 +86,7 @@ public final class Smoke {
                                             .containsAll(broken)
                             ? Optional.of("only liveness is violated")
                             : Optional.empty();
-            case INVALID -> Optional.of("it proves nothing");
+            case INVALID -> Optional.of("the run is invalid");
         };
     }
 

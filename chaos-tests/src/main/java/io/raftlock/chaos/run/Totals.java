@@ -72,15 +72,15 @@ public record Totals(
                         .filter(hold -> hold.how() == EndReason.FORCED)
                         .count());
         counts.put("requests under a quota", evidence.ledger().quotas().decisions());
-        counts.put("refusals for a quota", evidence.ledger().quotas().refusals());
+        counts.put("quota refusals", evidence.ledger().quotas().refusals());
         counts.put("runs with TLS and users", history.isSecured() ? 1L : 0L);
         counts.put(
-                "sessions of users",
+                "authenticated sessions",
                 evidence.ledger().sessions().values().stream()
                         .filter(evidence.ledger()::hasUser)
                         .count());
         HistoryComparison.Counts compared = HistoryComparison.count(evidence);
-        counts.put("records of lock histories", compared.records());
+        counts.put("lock history records", compared.records());
         counts.put("losses among them", compared.losses());
         counts.put("losses in a node's gaps", compared.lossesInGaps());
         counts.put("losses on no node", compared.lossesOnNoNode());

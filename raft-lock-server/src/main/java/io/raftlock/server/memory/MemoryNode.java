@@ -42,7 +42,7 @@ public final class MemoryNode implements AutoCloseable {
     private final ClientListener listener = new ClientListener(MAX_CONNECTIONS, null);
     private final NodeClock clock = new NodeClock(System::nanoTime);
     private final TickLoop loop =
-            new TickLoop(failure -> LOG.error("the node in memory has failed", failure));
+            new TickLoop(failure -> LOG.error("the in-memory node has failed", failure));
     private final ClockedIndexes indexes = new ClockedIndexes(Instant::now, System::nanoTime);
     private final String address;
     private final MemoryLog log;

@@ -86,7 +86,7 @@ public final class NettyLoop implements Loop {
         try {
             task.run();
         } catch (RuntimeException | Error thrown) {
-            LOG.warn("a timer of the client threw an exception", thrown);
+            LOG.warn("a client timer threw an exception", thrown);
         }
     }
 

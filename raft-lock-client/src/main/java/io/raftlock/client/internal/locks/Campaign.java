@@ -84,10 +84,10 @@ final class Campaign implements Candidate, Runnable {
             }
             pause(pauseNanos);
         } catch (CancellationException | SessionExpiredException | LockLostException lost) {
-            LOG.debug("a candidate of \"{}\" has to campaign again", lock.name(), lost);
+            LOG.debug("a candidate for \"{}\" has to campaign again", lock.name(), lost);
         } catch (RuntimeException failure) {
             if (!hasResigned()) {
-                LOG.warn("a candidate of \"{}\" campaigns again in 1 s", lock.name(), failure);
+                LOG.warn("a candidate for \"{}\" campaigns again in 1 s", lock.name(), failure);
                 pause(PAUSE_NANOS);
             }
         }
@@ -165,7 +165,8 @@ final class Campaign implements Candidate, Runnable {
         startResigning();
         if (Thread.currentThread() != thread && !JvmExit.await(ended, loop)) {
             LOG.warn(
-                    "the JVM is shutting down and a candidate of \"{}\" has not stopped; no longer waiting for it",
+                    "the JVM is shutting down and a candidate for \"{}\" has not"
+                            + " stopped; no longer waiting for it",
                     lock.name());
         }
     }

@@ -31,7 +31,7 @@ sealed interface Role {
                     term.run(listener::onElected);
                 } catch (Throwable thrown) {
                     LOG.warn(
-                            "onElected of a candidate of \"{}\" threw an exception",
+                            "onElected of a candidate for \"{}\" threw an exception",
                             election,
                             thrown);
                 }
@@ -46,7 +46,8 @@ sealed interface Role {
             try {
                 listener.onRevoked();
             } catch (Throwable thrown) {
-                LOG.warn("onRevoked of a candidate of \"{}\" threw an exception", election, thrown);
+                LOG.warn(
+                        "onRevoked of a candidate for \"{}\" threw an exception", election, thrown);
             }
         }
     }

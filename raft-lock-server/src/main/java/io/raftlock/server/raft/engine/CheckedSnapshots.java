@@ -120,7 +120,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
      */
     private void logFailure(Exception failure) {
         if (failure instanceof ClosedByInterruptException) {
-            LOG.debug("The engine gave up a snapshot, as another member leads", failure);
+            LOG.debug("The engine abandoned a snapshot, as another member is the leader", failure);
             return;
         }
         long now = System.nanoTime();

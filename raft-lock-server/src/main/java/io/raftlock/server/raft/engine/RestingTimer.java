@@ -64,7 +64,7 @@ final class RestingTimer implements Timer {
             try {
                 task.run(this);
             } catch (Exception failure) {
-                LOG.warn("A timeout of the engine failed", failure);
+                LOG.warn("An engine timer task failed", failure);
             }
         }
 

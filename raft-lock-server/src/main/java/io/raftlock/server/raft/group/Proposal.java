@@ -58,7 +58,7 @@ final class Proposal {
         try {
             verdict.accept(given);
         } catch (RuntimeException failure) {
-            LOG.error("The receiver of a verdict failed", failure);
+            LOG.error("A proposal's result callback failed", failure);
         }
     }
 }

@@ -290,7 +290,7 @@ public final class RaftGroup implements ReplicatedLog {
         closeDiskWatch();
         proposer.close();
         if (!proposer.drain(Polling.deadlineIn(limit.dividedBy(2)))) {
-            LOG.warn("{} commands were under way when stopping", proposer.outstanding());
+            LOG.warn("{} commands were in flight at shutdown", proposer.outstanding());
         }
         if (!members.others().isEmpty() && !leadership.transferBeforeStop(deadlinePassed)) {
             LOG.warn("No other member took over leadership when stopping");

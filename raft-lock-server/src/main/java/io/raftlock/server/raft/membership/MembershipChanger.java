@@ -443,7 +443,7 @@ public final class MembershipChanger implements AutoCloseable {
                                     if (status.isOk()) {
                                         done(term, current, member, isAdded);
                                     } else {
-                                        LOG.debug("{} is tried again: {}", member, status);
+                                        LOG.debug("Retrying {}: {}", member, status);
                                     }
                                 });
         group.node().changePeers(new Configuration(next), done);

@@ -46,8 +46,9 @@ final class SenderFilter {
         long last = loggedNanos.get();
         if (now - last >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(last, now)) {
             LOG.warn(
-                    "Requests of {} are refused, as it is not a member: it belongs to another cluster"
-                            + " with the same name, which has this node's address; correct its \"members\"",
+                    "Requests from {} are refused, as it is not a member: it belongs to"
+                            + " another cluster with the same name, which has this node's"
+                            + " address; correct its \"members\"",
                     sender);
         }
     }
