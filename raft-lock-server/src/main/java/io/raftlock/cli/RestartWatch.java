@@ -53,7 +53,7 @@ final class RestartWatch {
         if (before.isPresent() || now.get().started().isPresent()) {
             return !before.equals(now.get().started());
         }
-        // Nodes close idle connections, and a rebooted host resets one only when it is used.
+        // The ping keeps the connection from idling out, and makes a rebooted host reset it.
         first.ifPresent(old -> old.connection().ask(new Request.Status()));
         return hasEnded;
     }

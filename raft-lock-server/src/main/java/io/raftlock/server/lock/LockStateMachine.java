@@ -297,8 +297,9 @@ public final class LockStateMachine {
     }
 
     /**
-     * Returns the spare tokens for the push that grants a hold. A proxy gets them despite an
-     * ordinary recall, which is pushed with them.
+     * Returns the spare tokens for the push that grants a hold. A proxy, which waits on behalf of a
+     * client's local queue, gets them even if the hold is recalled, unless by force. The recall is
+     * then pushed with the grant.
      */
     public SpareTokens spareTokensToPush(Grant hold) {
         Claim claim = hold.claim();

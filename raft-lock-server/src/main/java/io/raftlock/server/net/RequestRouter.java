@@ -291,7 +291,7 @@ public final class RequestRouter {
             case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
                     operators.administer(from, frame, call -> call.delegate(request));
 
-            // The right to free the names is enough.
+            // These need only the right to force the release of the named locks.
             case FORCE_RELEASE ->
                     operators.forceRelease(
                             from,

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
- * Evaluates a key command, from a client or a script, in one branch. The result is the value that a
- * script would receive.
+ * Evaluates a key command, from a client or a script, under the key states that one {@link Branch}
+ * assumes. The result is the value that a script would receive.
  */
 final class KeyCalls {
     private static final Set<String> COMMANDS =
@@ -55,13 +55,13 @@ final class KeyCalls {
         return COMMANDS.contains(upperCase);
     }
 
-    static boolean isInScripts(String upperCase) {
+    static boolean isAllowedInScripts(String upperCase) {
         return isCommand(upperCase) || ONLY_IN_SCRIPTS.contains(upperCase);
     }
 
-    static void requireInScripts(String command) {
+    static void requireAllowedInScripts(String command) {
         String name = Words.upper(command);
-        if (!isInScripts(name)) {
+        if (!isAllowedInScripts(name)) {
             throw new UnsupportedScript("calls " + Words.shown(name));
         }
     }

@@ -68,7 +68,8 @@ final class LuaLibrary {
     }
 
     private Object command(List<Object> arguments) {
-        KeyCalls.requireInScripts(LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
+        KeyCalls.requireAllowedInScripts(
+                LuaValues.text(arguments.isEmpty() ? NIL : arguments.get(0)));
         return new KeyCalls(branch, arguments).run();
     }
 

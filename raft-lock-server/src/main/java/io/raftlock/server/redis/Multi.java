@@ -107,7 +107,7 @@ final class Multi {
                     "a transaction may have at most %d commands and %d bytes"
                             .formatted(MAX_COMMANDS, RespDecoder.MAX_COMMAND_BYTES));
         }
-        if (!KeyCalls.isInScripts(command) && !Scripts.isCall(command)) {
+        if (!KeyCalls.isAllowedInScripts(command) && !Scripts.isCall(command)) {
             hasRefused = true;
             throw Refusal.byPolicy(
                     "a transaction may have only scripts and the commands that scripts may call, but has %s"

@@ -75,7 +75,9 @@ public final class LeaderLink {
 
     private @Nullable Attempt current;
 
-    /** The address that answered last, if it is a {@linkplain Endpoints#isFront front}. */
+    /**
+     * The address that answered last, if it may be a {@linkplain Endpoints#isFront load balancer}.
+     */
     private @Nullable Address front;
 
     private Loop.@Nullable Timer pause;
@@ -246,8 +248,8 @@ public final class LeaderLink {
     }
 
     /**
-     * Uses the first node to answer, and drops the others. A front answers sooner than a distant
-     * leader, so it does not cancel a pending attempt to reach a reported leader.
+     * Uses the first node to answer, and drops the others. A load balancer answers sooner than a
+     * distant leader, so it does not cancel a pending attempt to reach a reported leader.
      */
     private void use(Attempt first) {
         boolean wasUp = isUp();
@@ -334,7 +336,7 @@ public final class LeaderLink {
             return;
         }
         if (front != null && endpoints.mayBeBehind(left, front)) {
-            // Members may all be unreachable, so no time is spent on two of them in a row.
+            // The members may be reachable only through the load balancer, so return to it.
             connectTo(front, Reason.ROUND_ROBIN);
             return;
         }

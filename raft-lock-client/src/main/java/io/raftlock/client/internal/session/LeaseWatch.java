@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Watches the lease of a session: reports when it turns suspect, recovers or runs out, and leaves a
- * node that does not confirm it. Owned by the loop.
+ * Watches the lease of a session: reports when a renewal is overdue, succeeds again or comes too
+ * late, and disconnects from a node that stops acknowledging keep-alives. Owned by the loop.
  */
 final class LeaseWatch {
     private static final ClientLog LOG = new ClientLog(LeaseWatch.class);

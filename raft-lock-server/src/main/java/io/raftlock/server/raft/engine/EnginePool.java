@@ -15,15 +15,16 @@ import java.util.concurrent.TimeUnit;
  * per follower to wake up. The entry goes to all followers immediately; if one were served later, a
  * stall of another would delay every response.
  *
- * <p>When the engine submits that task, it holds the node's write lock, which it also takes before
- * a replicator's lock elsewhere, and not the log's lock. A replicator that finds more to send
- * submits the same task with its own lock held: then a thread of the pool runs it.
+ * <p>When the engine submits that task, it holds the node's write lock but not the log's lock, so
+ * running it inline keeps the engine's lock order: node, then replicator. A replicator that finds
+ * more to send submits the same task with its own lock held: then a thread of the pool runs it.
  */
 final class EnginePool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 60;
 
     /**
-     * The class name prefix of the send task, a lambda that only its enclosing class identifies.
+     * The class name prefix of the send task. It is a lambda, so it can be recognized only by the
+     * name of its enclosing class.
      */
     private static final String LOG_TASK =
             "com.alipay.sofa.jraft.storage.impl.LogManagerImpl$$Lambda";

@@ -17,13 +17,13 @@ final class EntryPacing {
      * The batch size that is appended without lingering, even while other entries are in flight. A
      * lower value would split hundreds of callers over ever more entries.
      */
-    static final int FULL = 128;
+    static final int FULL_BATCH_SIZE = 128;
 
     /**
      * The minimum number of expected callers worth lingering for. With fewer, the wait would too
      * often be for callers that do not return.
      */
-    static final int FEW = 8;
+    static final int MIN_CALLERS_TO_LINGER = 8;
 
     /**
      * The minimum linger time, measured from when the last entry was settled. A longer wait would
@@ -57,7 +57,7 @@ final class EntryPacing {
      * @param waiting number of commands already waiting
      */
     void settled(int commands, int waiting, long nowNanos) {
-        expectedCommands = Math.min(FULL, commands + waiting);
+        expectedCommands = Math.min(FULL_BATCH_SIZE, commands + waiting);
         settledNanos = nowNanos;
         long inFlightNanos = nowNanos - appendedNanos;
         lingerNanos = Math.max(MIN_LINGER_NANOS, Math.min(MAX_LINGER_NANOS, inFlightNanos));
@@ -71,15 +71,15 @@ final class EntryPacing {
      */
     boolean isDue(int waiting, int inFlight, long nowNanos, BooleanSupplier isUrgent) {
         if (inFlight > 0) {
-            return waiting >= FULL && inFlight < maxInFlight;
+            return waiting >= FULL_BATCH_SIZE && inFlight < maxInFlight;
         }
         if (nowNanos - settledNanos >= lingerNanos) {
             return true;
         }
-        if (waiting >= FEW) {
+        if (waiting >= MIN_CALLERS_TO_LINGER) {
             return waiting >= expectedCommands;
         }
-        return expectedCommands < FEW && isUrgent.getAsBoolean();
+        return expectedCommands < MIN_CALLERS_TO_LINGER && isUrgent.getAsBoolean();
     }
 
     /** Returns when the linger time ends. */

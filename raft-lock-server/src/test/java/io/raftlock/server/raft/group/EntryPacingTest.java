@@ -1,8 +1,8 @@
 package io.raftlock.server.raft.group;
 
-import static io.raftlock.server.raft.group.EntryPacing.FEW;
-import static io.raftlock.server.raft.group.EntryPacing.FULL;
+import static io.raftlock.server.raft.group.EntryPacing.FULL_BATCH_SIZE;
 import static io.raftlock.server.raft.group.EntryPacing.MAX_LINGER_NANOS;
+import static io.raftlock.server.raft.group.EntryPacing.MIN_CALLERS_TO_LINGER;
 import static io.raftlock.server.raft.group.EntryPacing.MIN_LINGER_NANOS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,10 +30,10 @@ class EntryPacingTest {
 
     @Test
     void whileAnEntryIsInFlightOnlyAFullOneIsDue() {
-        assertThat(isDue(FULL - 1, 1, NOW)).isFalse();
-        assertThat(isDue(FULL, 1, NOW)).isTrue();
-        assertThat(isDue(FULL, 2, NOW)).isTrue();
-        assertThat(isDue(10 * FULL, 3, NOW)).isFalse();
+        assertThat(isDue(FULL_BATCH_SIZE - 1, 1, NOW)).isFalse();
+        assertThat(isDue(FULL_BATCH_SIZE, 1, NOW)).isTrue();
+        assertThat(isDue(FULL_BATCH_SIZE, 2, NOW)).isTrue();
+        assertThat(isDue(10 * FULL_BATCH_SIZE, 3, NOW)).isFalse();
     }
 
     /** Settles an entry that was in flight for that long. */
@@ -51,15 +51,15 @@ class EntryPacingTest {
 
     @Test
     void patienceIsAsLongAsTheLastEntryWasInFlight() {
-        settledAfter(2 * MIN_LINGER_NANOS, FEW, 0);
+        settledAfter(2 * MIN_LINGER_NANOS, MIN_CALLERS_TO_LINGER, 0);
         assertPatience(2 * MIN_LINGER_NANOS);
     }
 
     @Test
     void patienceHasLimits() {
-        settledAfter(MIN_LINGER_NANOS - 1, FEW, 0);
+        settledAfter(MIN_LINGER_NANOS - 1, MIN_CALLERS_TO_LINGER, 0);
         assertPatience(MIN_LINGER_NANOS);
-        settledAfter(MAX_LINGER_NANOS + 1, FEW, 0);
+        settledAfter(MAX_LINGER_NANOS + 1, MIN_CALLERS_TO_LINGER, 0);
         assertPatience(MAX_LINGER_NANOS);
     }
 
@@ -71,21 +71,22 @@ class EntryPacingTest {
 
     @Test
     void fewCallersAreNotWaitedFor() {
-        settledAfter(0, FEW - 1, 0);
+        settledAfter(0, MIN_CALLERS_TO_LINGER - 1, 0);
         assertThat(isDue(1, 0, NOW)).isTrue();
     }
 
     @Test
     void noMoreCallersAreWaitedForThanFillAnEntry() {
         settledAfter(0, 1_000, 1_000);
-        assertThat(isDue(FULL, 0, NOW)).isTrue();
+        assertThat(isDue(FULL_BATCH_SIZE, 0, NOW)).isTrue();
     }
 
     @Test
     void commandsThatOnlyQueueWaitForOneThatDoesMore() {
         settledAfter(0, 2, 0);
         assertThat(isDueIfAllQueue(1, 0, NOW)).isFalse();
-        assertThat(isDueIfAllQueue(FEW - 1, 0, NOW + MIN_LINGER_NANOS - 1)).isFalse();
+        assertThat(isDueIfAllQueue(MIN_CALLERS_TO_LINGER - 1, 0, NOW + MIN_LINGER_NANOS - 1))
+                .isFalse();
         assertThat(isDueIfAllQueue(1, 0, NOW + MIN_LINGER_NANOS)).isTrue();
         assertThat(isDue(1, 0, NOW)).isTrue();
     }
@@ -93,7 +94,7 @@ class EntryPacingTest {
     @Test
     void manyCommandsThatOnlyQueueAreDueAtOnce() {
         settledAfter(0, 2, 0);
-        assertThat(isDueIfAllQueue(FEW, 0, NOW)).isTrue();
+        assertThat(isDueIfAllQueue(MIN_CALLERS_TO_LINGER, 0, NOW)).isTrue();
     }
 
     @Test

@@ -143,12 +143,12 @@ class ProposerTest {
         lead(1);
         proposeMany(1);
         PendingEntry first = next();
-        proposeMany(EntryPacing.FULL);
-        assertThat(next().size()).isEqualTo(EntryPacing.FULL);
-        proposeMany(10 * EntryPacing.FULL);
+        proposeMany(EntryPacing.FULL_BATCH_SIZE);
+        assertThat(next().size()).isEqualTo(EntryPacing.FULL_BATCH_SIZE);
+        proposeMany(10 * EntryPacing.FULL_BATCH_SIZE);
         assertThat(appended.poll(100, TimeUnit.MILLISECONDS)).isNull();
         apply(first);
-        assertThat(next().size()).isEqualTo(10 * EntryPacing.FULL);
+        assertThat(next().size()).isEqualTo(10 * EntryPacing.FULL_BATCH_SIZE);
     }
 
     @Test
@@ -156,10 +156,10 @@ class ProposerTest {
         lead(1);
         proposeMany(1);
         PendingEntry first = next();
-        proposeMany(EntryPacing.FULL - 1);
+        proposeMany(EntryPacing.FULL_BATCH_SIZE - 1);
         assertThat(appended.poll(100, TimeUnit.MILLISECONDS)).isNull();
         apply(first);
-        assertThat(next().size()).isEqualTo(EntryPacing.FULL - 1);
+        assertThat(next().size()).isEqualTo(EntryPacing.FULL_BATCH_SIZE - 1);
     }
 
     @Test
@@ -167,7 +167,7 @@ class ProposerTest {
         lead(1);
         proposeMany(1);
         PendingEntry first = next();
-        proposeMany(EntryPacing.FEW + 1);
+        proposeMany(EntryPacing.MIN_CALLERS_TO_LINGER + 1);
         apply(first);
         apply(next());
         proposeMany(1);
@@ -387,7 +387,7 @@ class ProposerTest {
         Verdicts waitingOnes = new Verdicts();
         proposer.propose(numbered(1), appendedOnes.next());
         next();
-        for (int number = 0; number < EntryPacing.FULL; number++) {
+        for (int number = 0; number < EntryPacing.FULL_BATCH_SIZE; number++) {
             proposer.propose(numbered(2), appendedOnes.next());
         }
         next();
