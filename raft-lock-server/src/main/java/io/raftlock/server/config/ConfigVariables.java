@@ -82,7 +82,7 @@ final class ConfigVariables {
     }
 
     private static void setMembers(RawConfig config, String text) {
-        config.clearMembers();
+        config.clearList(RawConfig.MEMBERS);
         for (String member : ValueText.items(text)) {
             Matcher parts = MEMBER.matcher(member);
             if (!parts.matches()) {

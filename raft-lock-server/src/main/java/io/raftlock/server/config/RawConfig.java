@@ -1,72 +1,78 @@
 package io.raftlock.server.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import org.jspecify.annotations.Nullable;
 
-/** The unparsed text of a configuration, addressed by keys such as {@code members[0].id}. */
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The unparsed text of a configuration, addressed by keys such as {@code members[0].id}. It must
+ * not use Jackson, which embedded nodes lack.
+ */
 final class RawConfig {
     static final String MEMBERS = "members";
 
-    private final ObjectNode root;
-
-    RawConfig() {
-        this(JsonNodeFactory.instance.objectNode());
-    }
-
-    RawConfig(ObjectNode root) {
-        this.root = root;
-    }
+    private final Map<String, @Nullable String> texts = new HashMap<>();
+    private final Set<String> sections = new HashSet<>();
+    private final Map<String, Integer> listSizes = new HashMap<>();
 
     RawConfig copy() {
-        return new RawConfig(root.deepCopy());
+        RawConfig copy = new RawConfig();
+        copy.texts.putAll(texts);
+        copy.sections.addAll(sections);
+        copy.listSizes.putAll(listSizes);
+        return copy;
     }
 
     @Nullable String text(String key) {
-        return at(key).textValue();
+        return texts.get(key);
     }
 
     boolean hasSection(String key) {
-        return at(key).isObject();
+        return sections.contains(key);
     }
 
     int sizeOf(String list) {
-        return at(list).size();
+        return listSizes.getOrDefault(list, 0);
     }
 
     boolean usesVariable(String name) {
-        return root.toString().contains("${" + name + "}");
+        return texts.values().stream()
+                .anyMatch(text -> text != null && text.contains("${" + name + "}"));
     }
 
     /** Sets a value, or a list of values that are separated by commas or spaces. */
     void set(String key, @Nullable String text) {
-        int dot = key.indexOf('.');
-        ObjectNode section = dot < 0 ? root : root.withObjectProperty(key.substring(0, dot));
-        String field = key.substring(dot + 1);
+        if (key.contains(".")) {
+            addSection(key.substring(0, key.lastIndexOf('.')));
+        }
         if (text != null && ConfigKeys.names().contains(key + "[]")) {
-            ArrayNode list = section.putArray(field);
-            ValueText.items(text).forEach(list::add);
+            clearList(key);
+            ValueText.items(text).forEach(item -> texts.put(addEntry(key), item));
         } else {
-            section.put(field, text);
+            texts.put(key, text);
         }
     }
 
-    void clearMembers() {
-        root.remove(MEMBERS);
+    void addSection(String key) {
+        sections.add(key);
+    }
+
+    /** Appends an entry to a list, and returns its key. */
+    String addEntry(String list) {
+        return list + "[" + (listSizes.merge(list, 1, Integer::sum) - 1) + "]";
+    }
+
+    void clearList(String list) {
+        listSizes.remove(list);
     }
 
     void addMember(@Nullable String id, @Nullable String raft, @Nullable String client) {
-        root.withArrayProperty(MEMBERS)
-                .addObject()
-                .put("id", id)
-                .put("raft", raft)
-                .put("client", client);
-    }
-
-    private JsonNode at(String key) {
-        return root.at("/" + key.replace("]", "").replace('[', '/').replace('.', '/'));
+        String key = addEntry(MEMBERS);
+        set(key + ".id", id);
+        set(key + ".raft", raft);
+        set(key + ".client", client);
     }
 }

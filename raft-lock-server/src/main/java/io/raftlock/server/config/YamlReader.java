@@ -2,10 +2,6 @@ package io.raftlock.server.config;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.util.List;
@@ -16,28 +12,33 @@ import java.util.regex.Pattern;
  * stay as they are written, so that an id such as {@code 007} does not become a number.
  */
 final class YamlReader {
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Pattern ADDRESS_KEY = Pattern.compile(".*(-address|\\.raft|\\.client)");
 
-    private YamlReader() {}
+    private final JsonParser parser;
+    private final RawConfig config = new RawConfig();
+
+    private YamlReader(JsonParser parser) {
+        this.parser = parser;
+    }
 
     /** Reads the mapping that starts at the parser's current token. */
     static RawConfig read(JsonParser parser) throws IOException {
-        return new RawConfig(section(parser, ""));
+        YamlReader reader = new YamlReader(parser);
+        reader.section("");
+        return reader.config;
     }
 
     static boolean isEmpty(JsonParser parser) throws IOException {
         return parser.hasToken(JsonToken.VALUE_NULL) || parser.getText().isBlank();
     }
 
-    private static ObjectNode section(JsonParser parser, String prefix) throws IOException {
+    private void section(String prefix) throws IOException {
         List<String> fields =
                 declaredAfter(prefix).stream()
                         .map(rest -> rest.replaceFirst("[.\\[].*", ""))
                         .distinct()
                         .sorted()
                         .toList();
-        ObjectNode section = NODES.objectNode();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String field = parser.currentName();
             if (!fields.contains(field)) {
@@ -45,40 +46,34 @@ final class YamlReader {
                         prefix + field, "unknown key, " + expected(field, fields));
             }
             parser.nextToken();
-            section.set(field, value(parser, prefix + field));
+            value(prefix + field);
         }
-        return section;
     }
 
-    private static JsonNode value(JsonParser parser, String key) throws IOException {
-        boolean isList = !declaredAfter(key + "[]").isEmpty();
-        if (!isList && declaredAfter(key + ".").isEmpty()) {
-            return scalar(parser, key);
-        }
-        if (isEmpty(parser)) {
-            return NODES.nullNode();
-        }
-        if (isList) {
-            return list(parser, key);
-        }
-        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+    private void value(String key) throws IOException {
+        if (!declaredAfter(key + "[]").isEmpty()) {
+            list(key);
+        } else if (declaredAfter(key + ".").isEmpty()) {
+            scalar(key);
+        } else if (parser.hasToken(JsonToken.START_OBJECT)) {
+            config.addSection(key);
+            section(key + ".");
+        } else if (!isEmpty(parser)) {
             throw new ConfigException(key, "expected nested keys");
         }
-        return section(parser, key + ".");
     }
 
-    private static ArrayNode list(JsonParser parser, String key) throws IOException {
-        if (!parser.hasToken(JsonToken.START_ARRAY)) {
+    private void list(String key) throws IOException {
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                value(config.addEntry(key));
+            }
+        } else if (!isEmpty(parser)) {
             throw new ConfigException(key, "expected a list, each entry after a dash");
         }
-        ArrayNode list = NODES.arrayNode();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            list.add(value(parser, key + "[" + list.size() + "]"));
-        }
-        return list;
     }
 
-    private static JsonNode scalar(JsonParser parser, String key) throws IOException {
+    private void scalar(String key) throws IOException {
         if (!parser.currentToken().isScalarValue()) {
             String hint =
                     ADDRESS_KEY.matcher(key).matches()
@@ -87,9 +82,7 @@ final class YamlReader {
             throw new ConfigException(
                     key, "expected a single value, not a list or nested keys" + hint);
         }
-        return parser.hasToken(JsonToken.VALUE_NULL)
-                ? NODES.nullNode()
-                : NODES.textNode(parser.getText());
+        config.set(key, parser.hasToken(JsonToken.VALUE_NULL) ? null : parser.getText());
     }
 
     /** Returns the rest of each declared name that starts with the prefix, ignoring indexes. */
