@@ -6,12 +6,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
 import io.raftlock.client.CaughtLog;
+import io.raftlock.client.Patience;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 class IoThreadsTest {
     @RegisterExtension final CaughtLog log = new CaughtLog("link.IoThreads", Level.WARN);
@@ -28,6 +33,27 @@ class IoThreadsTest {
         EventLoop next = threads.join().liveLoop();
         assertThat(next.isShuttingDown()).isFalse();
         threads.leave();
+    }
+
+    @Test
+    void anIdleThreadRunsATaskWhoseWakeUpWasLost() throws Exception {
+        IoThreads threads = new IoThreads(1);
+        SingleThreadEventLoop loop = (SingleThreadEventLoop) threads.join().liveLoop();
+        try {
+            Thread thread = loop.submit(Thread::currentThread).get();
+            long startNanos = System.nanoTime();
+            while (!Arrays.toString(thread.getStackTrace()).contains("SelectorImpl.select(")) {
+                assertThat(System.nanoTime() - startNanos)
+                        .isLessThan(TimeUnit.SECONDS.toNanos(Patience.SECONDS));
+            }
+            CompletableFuture<Void> hasRun = new CompletableFuture<>();
+
+            loop.lazyExecute(() -> hasRun.complete(null));
+
+            assertThat(hasRun).succeedsWithin(Patience.SECONDS, TimeUnit.SECONDS);
+        } finally {
+            threads.leave();
+        }
     }
 
     @Test

@@ -18,10 +18,19 @@ final class IoThread {
     private static final String NAME = "raft-lock-io";
     private static final long STOP_SECONDS = 2;
 
+    /**
+     * The longest sleep of an idle loop. Waking it can fail on a full heap, after which Netty
+     * considers it awake and never tries again.
+     */
+    private static final long MAX_SLEEP_SECONDS = 1;
+
     private volatile EventLoop loop = newLoop();
 
     /** Null until the loop has started. */
     private volatile @Nullable Thread thread;
+
+    /** Whether the loop has the timer that limits its sleep. Guarded by this. */
+    private boolean isSleepLimited;
 
     /** A thread with fast access to Netty's buffers. */
     private static final class FastThread extends FastThreadLocalThread
@@ -81,6 +90,13 @@ final class IoThread {
             EventLoop next = newLoop();
             thread = null;
             loop = next;
+            isSleepLimited = false;
+        }
+        if (!isSleepLimited) {
+            Future<?> unused =
+                    loop.scheduleWithFixedDelay(
+                            () -> {}, MAX_SLEEP_SECONDS, MAX_SLEEP_SECONDS, TimeUnit.SECONDS);
+            isSleepLimited = true;
         }
         return loop;
     }
