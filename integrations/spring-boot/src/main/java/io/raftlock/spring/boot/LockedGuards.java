@@ -107,7 +107,12 @@ public final class LockedGuards {
         HeldLock lock = exclusiveLock();
         FencingToken token = lock.token();
         for (String name : lock.names()) {
-            execute(jdbc, connection -> guard.check(connection, name, token));
+            execute(
+                    jdbc,
+                    connection -> {
+                        StaleSnapshotWarning.check(connection);
+                        return guard.check(connection, name, token);
+                    });
         }
     }
 

@@ -73,10 +73,15 @@ final class LockedInterceptor implements MethodInterceptor {
             finishedTransactions.check(invocation);
         }
         // Inside the same lock, the caller has to see what the method changes.
-        try (Scope context =
-                persistenceContexts == null || Hold.isBlockedByThisThread(request)
-                        ? () -> {}
-                        : persistenceContexts.enter(invocation)) {
+        boolean isNested = Hold.isBlockedByThisThread(request);
+        try (Scope snapshot =
+                        !HAS_TRANSACTIONS || isNested
+                                ? () -> {}
+                                : StaleSnapshotWarning.enter(invocation);
+                Scope context =
+                        persistenceContexts == null || isNested
+                                ? () -> {}
+                                : persistenceContexts.enter(invocation)) {
             Hold hold = Reentrancy.acquire(method, request);
             if (hold == null) {
                 return method.result() == ResultKind.FUTURE

@@ -15,6 +15,8 @@ import org.springframework.util.ClassUtils;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -28,7 +30,7 @@ final class PersistenceContexts {
 
     private final boolean isFresh;
     private final AtomicBoolean hasWarnedOfView = new AtomicBoolean();
-    private final AtomicBoolean hasWarnedOfTransaction = new AtomicBoolean();
+    private final Set<String> warnedMethods = ConcurrentHashMap.newKeySet();
 
     PersistenceContexts(boolean isFresh) {
         this.isFresh = isFresh;
@@ -46,11 +48,12 @@ final class PersistenceContexts {
             // The context belongs to the caller's transaction, and cannot be replaced.
             if (ReleaseAfterTransaction.joinsCurrentTransaction(invocation)
                     && open.values().stream().anyMatch(PersistenceContexts::mayHaveEntities)
-                    && !hasWarnedOfTransaction.getAndSet(true)) {
+                    && warnedMethods.add(method)) {
                 LOG.warn(
                         "@Locked method {} joins a transaction that has read JPA entities before"
                                 + " the lock was acquired, so it may overwrite updates; begin the"
-                                + " transaction in the locked method, or refresh the entities there",
+                                + " transaction in the locked method, or flush and then refresh"
+                                + " the entities there",
                         method);
             }
             return () -> {};

@@ -146,6 +146,16 @@ class TransactionRecipesTest {
             account.setBalance(account.getBalance() + amount);
         }
 
+        @Locked("accounts/#{#id}")
+        @Transactional
+        public void depositInCallersTransaction(long id, long amount) {
+            LockedGuards.raiseFenceOrThrow(jdbc, accounts, id);
+            Account account = entities.find(Account.class, id);
+            entities.flush();
+            entities.refresh(account);
+            account.setBalance(account.getBalance() + amount);
+        }
+
         @Async
         @Locked("accounts/#{#id}")
         @Transactional
@@ -356,6 +366,24 @@ class TransactionRecipesTest {
         assertThat(output.getOut()).contains(warning);
     }
 
+    /** Each method gets its own warning, whichever of these tests runs first. */
+    @Test
+    void aRefreshKeepsTheWritesOfOthersAndOfItsOwnTransaction(CapturedOutput output) {
+        TransactionTemplate caller = context.getBean(TransactionTemplate.class);
+
+        caller.executeWithoutResult(
+                transaction -> {
+                    long id = bank.find(1).id;
+                    deposit(Recipe.JPA, 50).join();
+                    bank.depositInCallersTransaction(id, 1);
+                    bank.depositInCallersTransaction(id, 2);
+                });
+
+        assertThat(balance()).isEqualTo(153);
+        assertThat(output.getOut())
+                .containsOnlyOnce("depositInCallersTransaction joins a transaction");
+    }
+
     @Test
     void thePageShowsTheseMethods() throws IOException {
         String source =
@@ -367,7 +395,7 @@ class TransactionRecipesTest {
                                 .matcher(Files.readString(PAGE))
                                 .results()
                                 .map(block -> block.group(1)))
-                .hasSize(4)
+                .hasSize(5)
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block));
     }
 
