@@ -66,6 +66,13 @@ final class KeyCalls {
         }
     }
 
+    static Refusal onlyInScripts(String command) {
+        return Refusal.byPolicy(
+                command
+                        + " is supported only in a script or a transaction: to acquire a lock, use"
+                        + " SET key value NX PX milliseconds");
+    }
+
     static Refusal unconditionalSet() {
         return Refusal.byPolicy(
                 "SET without a condition is not a lock, and raft-lock is not a cache: use SET key value NX PX milliseconds");

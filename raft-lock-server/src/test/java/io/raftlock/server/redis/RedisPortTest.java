@@ -141,6 +141,8 @@ class RedisPortTest {
                     """
                     SET k v                         | REFUSED SET without a condition
                     SET k v PX 1000                 | REFUSED SET without a condition
+                    SETEX k 5 v                     | REFUSED SETEX is supported only
+                    MSETNX k v                      | REFUSED MSETNX is supported only
                     HSET k f v                      | ERR unknown command 'HSET'
                     SUBSCRIBE news                  | ERR unknown command 'SUBSCRIBE'
                     CLUSTER SLOTS                   | no cluster mode
