@@ -32,6 +32,11 @@ final class LeaderCalls implements AutoCloseable {
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OTHERS_TIMEOUT = Duration.ofSeconds(2);
+    private static final NodeCalls.Timeouts FULL_ATTEMPT = NodeCalls.Timeouts.of(ANSWER_TIMEOUT);
+
+    /** A paused node accepts connections, so the first round moves on if it gets no greeting. */
+    private static final NodeCalls.Timeouts FIRST_ATTEMPT =
+            new NodeCalls.Timeouts(Duration.ofSeconds(2), ANSWER_TIMEOUT);
 
     private final NodeCalls calls;
     private final List<HostPort> nodes;
@@ -67,12 +72,15 @@ final class LeaderCalls implements AutoCloseable {
      */
     Response ask(Request request) throws InterruptedException {
         LeaderSearch search = new LeaderSearch(nodes, leader);
+        Set<HostPort> tried = new HashSet<>();
         long startNanos = System.nanoTime();
         while (System.nanoTime() - startNanos < searchTimeout.toNanos()) {
             HostPort node = search.next();
             long sentNanos = System.nanoTime();
             try {
-                Response answer = send(node, request);
+                boolean mayMoveOn =
+                        tried.add(node) && nodes.contains(node) && !tried.containsAll(nodes);
+                Response answer = send(node, request, mayMoveOn ? FIRST_ATTEMPT : FULL_ATTEMPT);
                 if (answer instanceof Response.NotLeader notLeader) {
                     search.notLeader(node, notLeader.leaderAddress());
                 } else if (answer instanceof Response.Unknown unknown) {
@@ -104,7 +112,7 @@ final class LeaderCalls implements AutoCloseable {
         return Optional.ofNullable(leader)
                 .map(
                         node ->
-                                calls.sendToLeader(node, request, ANSWER_TIMEOUT)
+                                calls.sendToLeader(node, request, FULL_ATTEMPT)
                                         .handle((answer, failure) -> answer)
                                         .join())
                 .filter(expected::isInstance)
@@ -136,17 +144,17 @@ final class LeaderCalls implements AutoCloseable {
     }
 
     /** Sends the request. Before the first one, warns if the cluster ignores the credentials. */
-    private Response send(HostPort node, Request request) {
+    private Response send(HostPort node, Request request, NodeCalls.Timeouts timeouts) {
         if (calls.hasCredentials() && !areCredentialsChecked) {
             Response caller =
-                    calls.sendToLeader(node, IgnoredCredentials.QUESTION, ANSWER_TIMEOUT).join();
+                    calls.sendToLeader(node, IgnoredCredentials.QUESTION, timeouts).join();
             if (caller instanceof Response.NotLeader || isRefused(caller, ErrorCode.DENIED)) {
                 return caller;
             }
             areCredentialsChecked = caller instanceof Response.Users;
             IgnoredCredentials.warning(calls.login(), caller).ifPresent(LOG::warn);
         }
-        return calls.sendToLeader(node, request, ANSWER_TIMEOUT).join();
+        return calls.sendToLeader(node, request, timeouts).join();
     }
 
     /**

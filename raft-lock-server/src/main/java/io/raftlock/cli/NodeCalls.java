@@ -46,6 +46,18 @@ final class NodeCalls implements AutoCloseable {
     private final boolean hasCertificate;
     private final Map<HostPort, Connection> idle = new ConcurrentHashMap<>();
 
+    /**
+     * The time limits of a call.
+     *
+     * @param greeting for a new connection to be welcomed; the request is not sent before that
+     * @param total for the whole call
+     */
+    record Timeouts(Duration greeting, Duration total) {
+        static Timeouts of(Duration total) {
+            return new Timeouts(total, total);
+        }
+    }
+
     /** Creates an instance that connects anonymously and without TLS. */
     NodeCalls() {
         this(null, null, false, false);
@@ -83,42 +95,42 @@ final class NodeCalls implements AutoCloseable {
      * The node may have received the request even so.
      */
     CompletableFuture<Response> send(HostPort node, Request request, Duration timeout) {
-        return send(node, request, timeout, request instanceof Request.Inspection);
+        return send(node, request, Timeouts.of(timeout), request instanceof Request.Inspection);
     }
 
     /**
      * Like {@link #send}, but keeps the connection if the node serves the request: through a load
      * balancer, a new one may lead to another node.
      */
-    CompletableFuture<Response> sendToLeader(HostPort node, Request request, Duration timeout) {
-        return send(node, request, timeout, true);
+    CompletableFuture<Response> sendToLeader(HostPort node, Request request, Timeouts timeouts) {
+        return send(node, request, timeouts, true);
     }
 
     /** Returns a connection on which the node has reported its status. The caller closes it. */
     Optional<Connection> connect(HostPort node, Duration timeout) {
-        return send(node, new Request.Status(), timeout, true)
+        return send(node, new Request.Status(), Timeouts.of(timeout), true)
                 .handle((answer, failure) -> Optional.ofNullable(idle.remove(node)))
                 .join();
     }
 
     private CompletableFuture<Response> send(
-            HostPort node, Request request, Duration timeout, boolean reusesConnection) {
-        return send(node, request, timeout, reusesConnection, tls)
+            HostPort node, Request request, Timeouts timeouts, boolean reusesConnection) {
+        return send(node, request, timeouts, reusesConnection, tls)
                 .exceptionallyCompose(
                         failure ->
                                 isTlsOptional && TlsFailure.isClosed(failure)
-                                        ? send(node, request, timeout, reusesConnection, null)
+                                        ? send(node, request, timeouts, reusesConnection, null)
                                         : CompletableFuture.failedFuture(failure))
                 .exceptionally(
                         failure -> {
-                            throw new NoAnswerException(why(failure, timeout), failure);
+                            throw new NoAnswerException(why(failure, timeouts.total()), failure);
                         });
     }
 
     private CompletableFuture<Response> send(
             HostPort node,
             Request request,
-            Duration timeout,
+            Timeouts timeouts,
             boolean reusesConnection,
             @Nullable TlsClient tlsClient) {
         Connection pooled = reusesConnection ? idle.remove(node) : null;
@@ -126,13 +138,10 @@ final class NodeCalls implements AutoCloseable {
         CompletableFuture<Response> answered =
                 connection == pooled
                         ? ask(connection, request)
-                        : connection
-                                .open(
-                                        bootstrap(node),
-                                        channel -> secure(channel, tlsClient, node, timeout))
+                        : open(connection, node, tlsClient, timeouts)
                                 .thenCompose(
                                         greeting -> askIfWelcomed(connection, greeting, request));
-        return answered.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        return answered.orTimeout(timeouts.total().toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete(
                         (answer, failure) -> {
                             boolean isUsable =
@@ -145,6 +154,24 @@ final class NodeCalls implements AutoCloseable {
                                 connection.close();
                             }
                         });
+    }
+
+    private static CompletableFuture<Response> open(
+            Connection connection,
+            HostPort node,
+            @Nullable TlsClient tlsClient,
+            Timeouts timeouts) {
+        return connection
+                .open(
+                        bootstrap(node),
+                        channel -> secure(channel, tlsClient, node, timeouts.total()))
+                .copy()
+                .orTimeout(timeouts.greeting().toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(
+                        failure ->
+                                failure instanceof TimeoutException
+                                        ? failed(timedOut(timeouts.greeting()))
+                                        : CompletableFuture.failedFuture(failure));
     }
 
     private Connection newConnection() {

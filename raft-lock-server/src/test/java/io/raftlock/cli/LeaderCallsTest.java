@@ -67,6 +67,27 @@ class LeaderCallsTest {
     }
 
     @Test
+    void aPausedNodeDoesNotUseUpTheTimeForAnAnswer() throws Exception {
+        try (ScriptedNode paused = new ScriptedNode(request -> Optional.empty());
+                ScriptedNode serving =
+                        new ScriptedNode(
+                                request ->
+                                        Optional.of(
+                                                request instanceof Request.Hello
+                                                        ? WELCOME
+                                                        : SERVED));
+                LeaderCalls leader =
+                        new LeaderCalls(
+                                new NodeCalls(),
+                                List.of(
+                                        HostPort.parse(paused.address()),
+                                        HostPort.parse(serving.address())),
+                                Duration.ofSeconds(10))) {
+            assertThat(leader.ask(READ)).isEqualTo(SERVED);
+        }
+    }
+
+    @Test
     void anAddressThatWasSlowToFailIsNotTriedAgainSoon() {
         HostPort balancer = HostPort.parse("balancer:7401");
         HostPort leader = HostPort.parse("n1:7401");
