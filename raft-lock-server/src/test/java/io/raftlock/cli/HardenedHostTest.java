@@ -80,7 +80,7 @@ class HardenedHostTest {
                         "piped 0",
                         "raft-lock users renew ops",
                         "users 141",
-                        "entries identity lock log lost+found membership meta snapshot");
+                        "entries history identity lock log lost+found membership meta snapshot");
     }
 
     @Test

@@ -48,6 +48,15 @@ final class LockCrowds {
                 1,
                 new Command.ForceRelease(new LockName("m300"), 0, 2 * LEASE_MILLIS, ""));
         meter.apply("stamp", DONE, new Command.Stamp());
+        meter.applyNotifying(
+                "force by an operator",
+                DONE,
+                1,
+                new Command.Attributed(
+                        "ops",
+                        "",
+                        new Command.ForceRelease(new LockName("m301"), 0, 2 * LEASE_MILLIS, "")));
+        meter.apply("announce the clock", DONE, new Command.AnnounceClock(0, 1));
         meter.read("snapshot", LockStateMachine::snapshot);
         // It copies one reference for every 64 locks.
         meter.allowOnePass("snapshot");

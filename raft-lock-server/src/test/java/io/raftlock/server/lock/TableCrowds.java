@@ -197,6 +197,10 @@ final class TableCrowds {
         meter.apply("expire", done, log.change(session, "k200", Action.EXPIRE, ""));
         meter.apply("delete", done, log.change(session, "k300", Action.DELETE, ""));
         meter.apply("limit", DONE, new Command.SetKeyLimits(new KeyLimits(1_000, false)));
+        meter.apply(
+                "limit with a grace period",
+                DONE,
+                new Command.SetKeyLimits(new KeyLimits(2_000, false, 1_000, 0)));
     }
 
     static void stateOfFormat5(WorkMeter meter) {

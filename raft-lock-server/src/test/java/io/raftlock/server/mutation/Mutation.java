@@ -128,8 +128,8 @@ public enum Mutation {
 
     A_SHORTEST_HOLD_ENDS_WITH_ITS_SESSION(
             "lock/Claims",
-            "for (Claim claim : session.holds()) { endHold(",
-            "for (Claim claim : session.holds()) { stopHolding("),
+            "for (Claim claim : session.holds()) { endHold(at, session, claim, cause);",
+            "for (Claim claim : session.holds()) { stopHolding(at, session, claim);"),
     A_DETACHED_HOLD_ENDS_AT_ONCE(
             "lock/ReservationCommands", "clockMillis + reservedMillis)", "clockMillis + 1)"),
     A_DETACHED_HOLD_IS_TAKEN_UP_AFTER_ITS_TIME(
