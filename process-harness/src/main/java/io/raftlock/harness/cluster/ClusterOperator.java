@@ -74,7 +74,7 @@ public final class ClusterOperator {
     }
 
     private CompletableFuture<Response.Membership> describe(String endpoint) {
-        return ask(endpoint, CONNECT_BOUND, new Request.DescribeMembership())
+        return ask(connect(endpoint), CONNECT_BOUND, new Request.DescribeMembership())
                 .thenApply(answer -> NodeConnection.as(Response.Membership.class, answer));
     }
 
@@ -99,12 +99,15 @@ public final class ClusterOperator {
                 return;
             }
             if (now.version() != 0 && !isAccepted && System.nanoTime() - nextNanos >= 0) {
-                if (!isAsked) {
+                Attempt attempt = tryLeader(new Request.ChangeMembership(secret, change));
+                last = attempt.answer();
+                // Only a request that may have had an effect explains a higher version: the first
+                // one seen may come from a node that was still loading its state.
+                if (!isAsked && attempt.mayHaveEffect()) {
                     // Counts if the change is made and its answer is lost.
                     complete = now.version() + 1;
                     isAsked = true;
                 }
-                last = askLeader(new Request.ChangeMembership(secret, change));
                 answers.accept(last);
                 if (last instanceof Response.ChangeAccepted accepted) {
                     complete = accepted.version();
@@ -141,6 +144,13 @@ public final class ClusterOperator {
 
     /** Sends a request to the leader, and returns its answer, which may be that it is unknown. */
     public Response askLeader(Request request) {
+        return tryLeader(request).answer();
+    }
+
+    private record Attempt(Response answer, boolean mayHaveEffect) {}
+
+    private Attempt tryLeader(Request request) {
+        boolean isUnanswered = false;
         Deque<String> left = new ArrayDeque<>(endpoints);
         Set<String> asked = new LinkedHashSet<>();
         Response last = new Response.Unknown("no node leads");
@@ -149,8 +159,9 @@ public final class ClusterOperator {
             if (!asked.add(endpoint)) {
                 continue;
             }
+            CompletableFuture<NodeConnection> connected = connect(endpoint);
             Response answer =
-                    ask(endpoint, ANSWER_BOUND, request)
+                    ask(connected, ANSWER_BOUND, request)
                             .exceptionally(failure -> new Response.Unknown(failure.toString()))
                             .join();
             if (answer instanceof Response.NotLeader other) {
@@ -159,16 +170,20 @@ public final class ClusterOperator {
                 }
             } else if (answer instanceof Response.Unknown) {
                 last = answer;
+                isUnanswered |= !connected.isCompletedExceptionally();
             } else {
-                return answer;
+                return new Attempt(answer, isUnanswered || !(answer instanceof Response.Refused));
             }
         }
-        return last;
+        return new Attempt(last, isUnanswered);
     }
 
-    private CompletableFuture<Response> ask(String endpoint, Duration bound, Request request) {
-        CompletableFuture<NodeConnection> connected =
-                NodeConnection.connect(endpoint, CONNECT_BOUND, HELLO, tls);
+    private CompletableFuture<NodeConnection> connect(String endpoint) {
+        return NodeConnection.connect(endpoint, CONNECT_BOUND, HELLO, tls);
+    }
+
+    private static CompletableFuture<Response> ask(
+            CompletableFuture<NodeConnection> connected, Duration bound, Request request) {
         return connected
                 .thenCompose(connection -> connection.ask(request))
                 .orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS)

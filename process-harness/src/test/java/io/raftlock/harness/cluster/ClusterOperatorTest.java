@@ -72,6 +72,20 @@ class ClusterOperatorTest {
     }
 
     @Test
+    void aNodeThatCatchesUpDoesNotCompleteAChangeThatNoLeaderReceived() {
+        toChange.addAll(List.of(new Response.NotLeader(""), new Response.ChangeAccepted(7)));
+        operator()
+                .change(
+                        REPLACE,
+                        BOUND,
+                        answer -> {
+                            membership = membership(5, MemberState.VOTER);
+                            take(answer);
+                        });
+        assertThat(answers).hasSize(2).endsWith(new Response.ChangeAccepted(7));
+    }
+
+    @Test
     void aChangeThatIsNotCompleteInTimeFailsWithTheLastAnswer() {
         toChange.add(REFUSED);
         assertThatThrownBy(() -> operator().change(REPLACE, Duration.ofMillis(300), answers::add))
