@@ -23,11 +23,13 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -119,10 +121,6 @@ class CheckedSnapshots extends LocalSnapshotStorage {
      * makes a snapshot look damaged.
      */
     private void logFailure(Exception failure) {
-        if (failure instanceof ClosedByInterruptException) {
-            LOG.debug("The engine abandoned a snapshot, as another member is the leader", failure);
-            return;
-        }
         long now = System.nanoTime();
         if (now - loggedNanos < LOG_INTERVAL.toNanos()) {
             return;
@@ -251,6 +249,7 @@ class CheckedSnapshots extends LocalSnapshotStorage {
     private final class CheckedCopier extends LocalSnapshotCopier {
         private final CountDownLatch cancelled = new CountDownLatch(1);
         private volatile boolean hasFailed;
+        private volatile Future<?> transfer = CompletableFuture.completedFuture(true);
 
         boolean isCancelled() {
             return cancelled.getCount() == 0;
@@ -291,9 +290,28 @@ class CheckedSnapshots extends LocalSnapshotStorage {
             super.setError(RaftError.EAGAIN.getNumber(), format, arguments);
         }
 
+        /**
+         * Starts the transfer, and hides its future from the engine. If the engine could cancel
+         * that, it would begin the next snapshot while this thread still writes or deletes the
+         * draft directory, which all snapshots share. Cancelling the download ends the thread too.
+         */
+        @Override
+        public void start() {
+            super.start();
+            PrivateField future = PrivateField.of(this, LocalSnapshotCopier.class, "future");
+            transfer = (Future<?>) future.get();
+            future.set(CompletableFuture.completedFuture(true));
+        }
+
         @Override
         public void join() throws InterruptedException {
-            super.join();
+            try {
+                transfer.get();
+            } catch (ExecutionException failure) {
+                // If this threw, the engine would wait for the transfer forever.
+                logFailure(failure);
+                failed();
+            }
             if (hasFailed) {
                 cancelled.await(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS);
             }

@@ -56,8 +56,7 @@ public final class ElectionBackoff implements VoteStorage.Listener {
         voteTimer().reset((int) Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis + allowanceMillis));
         // A voter waits equally long before starting its own election. The winner's first heartbeat
         // overwrites this.
-        PrivateField.of(node, "lastLeaderTimestamp")
-                .setLong(nowMillis + timeoutMillis - baseMillis);
+        PrivateField.of(node, "lastLeaderTimestamp").set(nowMillis + timeoutMillis - baseMillis);
     }
 
     private RepeatedTimer voteTimer() {

@@ -5,8 +5,12 @@ import java.lang.reflect.Field;
 /** Reflective access to an engine field that has no accessor, or only one that takes a lock. */
 record PrivateField(Object owner, Field field) {
     static PrivateField of(Object owner, String name) {
+        return of(owner, owner.getClass(), name);
+    }
+
+    static PrivateField of(Object owner, Class<?> declaringClass, String name) {
         try {
-            Field field = owner.getClass().getDeclaredField(name);
+            Field field = declaringClass.getDeclaredField(name);
             field.setAccessible(true);
             return new PrivateField(owner, field);
         } catch (NoSuchFieldException missing) {
@@ -31,9 +35,9 @@ record PrivateField(Object owner, Field field) {
         return ((Number) get()).longValue();
     }
 
-    void setLong(long value) {
+    void set(Object value) {
         try {
-            field.setLong(owner, value);
+            field.set(owner, value);
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException(impossible);
         }

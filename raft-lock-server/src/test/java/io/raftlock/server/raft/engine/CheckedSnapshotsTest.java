@@ -1,19 +1,24 @@
 package io.raftlock.server.raft.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.raftlock.server.lock.LockStateMachine;
@@ -29,6 +34,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 class CheckedSnapshotsTest {
@@ -80,6 +87,60 @@ class CheckedSnapshotsTest {
         copier.setError(RaftError.EIO, "not added");
 
         assertThat(copier.getRaftError()).isEqualTo(RaftError.ECANCELED);
+    }
+
+    /** Otherwise its cleanup could delete the files of the next snapshot. */
+    @Test
+    void aCancelledTransferIsNotOverUntilItsThreadHasLeftTheDraft() throws InterruptedException {
+        Semaphore inDraft = new Semaphore(0);
+        Semaphore disk = new Semaphore(0);
+        CheckedSnapshots slow =
+                new CheckedSnapshots(root.toString(), new RaftOptions()) {
+                    @Override
+                    public SnapshotWriter create(boolean fromEmpty) {
+                        inDraft.release();
+                        disk.acquireUninterruptibly();
+                        return super.create(fromEmpty);
+                    }
+                };
+        SnapshotCopier copier = slow.startToCopyFrom("remote://127.0.0.1:1/1", offeringASnapshot());
+        assertThat(inDraft.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+
+        copier.cancel();
+        try {
+            // With the interrupt pending, join throws if it has to wait.
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(copier::join).isInstanceOf(InterruptedException.class);
+        } finally {
+            Thread.interrupted();
+            disk.release();
+        }
+
+        copier.join();
+        assertThat(copier.getRaftError()).isEqualTo(RaftError.ECANCELED);
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @SuppressWarnings("unchecked") // The engine passes this type of closure for a file.
+    private static SnapshotCopierOptions offeringASnapshot() {
+        ByteString table =
+                LocalSnapshotPbMeta.newBuilder()
+                        .setMeta(
+                                SnapshotMeta.newBuilder()
+                                        .setLastIncludedIndex(7)
+                                        .setLastIncludedTerm(1))
+                        .build()
+                        .toByteString();
+        return options(
+                asked -> {
+                    ((RpcResponseClosure<GetFileResponse>) asked)
+                            .setResponse(
+                                    GetFileResponse.newBuilder()
+                                            .setEof(true)
+                                            .setData(table)
+                                            .build());
+                    asked.run(Status.OK());
+                });
     }
 
     /** Otherwise the engine would load the previous snapshot in place of the received one. */
