@@ -79,6 +79,9 @@ final class Upstream implements LeaderSession.Owner {
         boolean mayHaveTakenEffect;
         String problem = "";
 
+        /** Whether the request turns a hold into a key, which fails after a forced release. */
+        boolean adoptsHold;
+
         Call(Kind kind, @Nullable RequestFactory factory) {
             this.kind = kind;
             this.factory = factory;
@@ -125,10 +128,14 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     CompletableFuture<KeyResult> transact(KeyTransaction transaction) {
-        return ask(
+        Call call =
+                new Call(
                         transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
-                        (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction))
-                .thenApply(answer -> ((Response.Transacted) answer).result());
+                        (id, number, upTo) -> new Request.Transact(id, number, upTo, transaction));
+        for (KeyTransaction.Step step : transaction.steps()) {
+            call.adoptsHold |= step.change().action() == KeyTransaction.Action.ADOPT;
+        }
+        return start(call).thenApply(answer -> ((Response.Transacted) answer).result());
     }
 
     CompletableFuture<List<KeyVersion>> readVersions(List<LockName> names) {
@@ -316,6 +323,10 @@ final class Upstream implements LeaderSession.Owner {
             session.abandon();
         } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
             giveUp(call, Refusal.byPolicy(refused.message()));
+        } else if (refused.code() == ErrorCode.NOT_HOLDER && call.adoptsHold) {
+            forget(call);
+            call.result.completeExceptionally(
+                    new Refusal("TRYAGAIN the lock was lost just after it was granted: try again"));
         } else {
             // This is the result for the request number, so no other attempt has taken effect.
             forget(call);

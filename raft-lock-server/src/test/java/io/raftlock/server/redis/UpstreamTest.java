@@ -10,6 +10,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
+import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -124,6 +125,21 @@ class UpstreamTest {
         assertThat(outcomeOf(take, BUSY, UNKNOWN, BUSY, DONE)).isCompletedWithValue(RESULT);
         assertThat(attempts).hasSize(4);
         assertThat(firstAttempts).hasValue(2);
+    }
+
+    @Test
+    void aHoldThatIsLostBeforeItBecomesAKeyIsNoRefusalByPolicy() {
+        KeyTransaction.Step adopt =
+                new KeyTransaction.Step(
+                        KeyTransaction.Guard.ALWAYS,
+                        new KeyTransaction.Change(
+                                0, KeyTransaction.Action.ADOPT, Words.value("me"), 9_000));
+        KeyTransaction write =
+                new KeyTransaction(List.of(new LockName("job")), List.of(), List.of(adopt), false);
+
+        assertThatThrownBy(outcomeOf(write, new Response.Refused(ErrorCode.NOT_HOLDER, ""))::join)
+                .cause()
+                .hasMessageStartingWith("TRYAGAIN");
     }
 
     @Test
