@@ -22,12 +22,13 @@ final class Alarm {
     }
 
     /**
-     * Sets the alarm, unless it is already set. Any thread may call this, but only one at a time.
+     * Sets the alarm, unless it is already set to an earlier time. Any thread may call this, but
+     * only one at a time.
      *
      * @param atNanos when to run the task, by {@link System#nanoTime}
      */
     void set(long atNanos) {
-        if (!isSet) {
+        if (!isSet || atNanos - this.atNanos < 0) {
             this.atNanos = atNanos;
             isSet = true;
             LockSupport.unpark(thread);

@@ -64,6 +64,9 @@ final class Proposer {
     /** Number of commands in settled entries that the pacing does not know of yet. */
     private final AtomicInteger settledCommands = new AtomicInteger();
 
+    /** How long the entry that was settled last was in flight. */
+    private volatile long lastCommitNanos;
+
     private final AtomicInteger outstanding = new AtomicInteger();
     private final Set<PendingEntry> inFlight = ConcurrentHashMap.newKeySet();
 
@@ -249,6 +252,7 @@ final class Proposer {
     private void appendDue() {
         int settled = settledCommands.getAndSet(0);
         if (settled > 0) {
+            pacing.commitTook(lastCommitNanos);
             pacing.settled(settled, waitingCount.get(), System.nanoTime());
         }
         while (isDue()) {
@@ -275,9 +279,7 @@ final class Proposer {
         if (pacing.isDue(count, inFlight, now, this::isUrgent)) {
             return true;
         }
-        if (inFlight == 0) {
-            alarm.set(pacing.lingerDeadlineNanos());
-        }
+        pacing.deadlineNanos(count, inFlight).ifPresent(alarm::set);
         return false;
     }
 
@@ -357,6 +359,7 @@ final class Proposer {
     private void settled(PendingEntry pending) {
         inFlight.remove(pending);
         outstanding.addAndGet(-pending.size());
+        lastCommitNanos = System.nanoTime() - pending.proposedNanos();
         settledCommands.addAndGet(pending.size());
         entriesInFlight.decrementAndGet();
         appendOffered();

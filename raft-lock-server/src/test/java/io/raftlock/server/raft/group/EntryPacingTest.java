@@ -64,9 +64,56 @@ class EntryPacingTest {
     }
 
     private void assertPatience(long nanos) {
-        assertThat(pacing.lingerDeadlineNanos()).isEqualTo(NOW + nanos);
+        assertThat(pacing.deadlineNanos(1, 0)).hasValue(NOW + nanos);
         assertThat(isDue(1, 0, NOW + nanos - 1)).isFalse();
         assertThat(isDue(1, 0, NOW + nanos)).isTrue();
+    }
+
+    @Test
+    void manyCallersGetUpToTwiceAsLongToReturn() {
+        settledAfter(1_000_000, 40, 0);
+        assertPatience(1_600_000);
+
+        settledAfter(1_000_000, 100, 0);
+        assertPatience(2_000_000);
+    }
+
+    private void commitsTake(long nanos) {
+        for (int entry = 0; entry < 100; entry++) {
+            pacing.commitTook(nanos);
+        }
+        settledAfter(nanos, 20, 0);
+    }
+
+    @Test
+    void withSlowCommitsASmallBatchWaitsForHalfACommitAtMost() {
+        for (int inFlight = 0; inFlight < 3; inFlight++) {
+            commitsTake(4_000_000);
+
+            assertThat(isDue(1, inFlight, NOW)).isFalse();
+            assertThat(pacing.deadlineNanos(1, inFlight)).hasValue(NOW + 2_000_000);
+            assertThat(isDue(2, inFlight, NOW + 1_999_999)).isFalse();
+            assertThat(isDue(2, inFlight, NOW + 2_000_000)).isTrue();
+        }
+    }
+
+    @Test
+    void slowCommitsNeitherSplitALargeBatchNorExceedTheEntriesInFlight() {
+        commitsTake(4_000_000);
+
+        assertThat(isDue(1, 3, NOW)).isFalse();
+        assertThat(isDue(1, 3, NOW + 3_000_000)).isFalse();
+        assertThat(pacing.deadlineNanos(1, 3)).isEmpty();
+        assertThat(isDue(MIN_CALLERS_TO_LINGER, 0, NOW + 3_000_000)).isFalse();
+    }
+
+    @Test
+    void oneStallDoesNotMakeFastCommitsOverlap() {
+        commitsTake(500_000);
+        pacing.commitTook(100_000_000);
+
+        assertThat(isDue(1, 1, NOW)).isFalse();
+        assertThat(isDue(1, 1, NOW + 100_000_000)).isFalse();
     }
 
     @Test
