@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,13 @@ public final class BaselineCommand implements Callable<Integer> {
             description = "workloads: blocking:N, async:N or hot:N (default: ${DEFAULT-VALUE})")
     private List<Cell> cells = List.of();
 
+    @Option(
+            names = "--cold",
+            description =
+                    "start new nodes and a new client for each run, and measure from the first"
+                            + " grant without any warm-up")
+    private boolean cold;
+
     @CommandLine.Mixin private Turns turns = new Turns(45);
 
     /** Reads a load that is made by the client of each build, as fast as it can. */
@@ -92,22 +100,23 @@ public final class BaselineCommand implements Callable<Integer> {
                                 "baseline, cycles/s",
                                 "this build, cycles/s",
                                 "ratio in pairs"));
-        try (SystemUnderLoad baseline =
-                        start(
-                                nodeJar == null ? Distribution.find() : new Distribution(nodeJar),
-                                clientJars,
-                                baselineYaml,
-                                folder.resolve("baseline"),
-                                "127.0.0.1");
-                SystemUnderLoad current =
-                        start(
-                                Distribution.find(),
-                                List.of(),
-                                List.of(),
-                                folder.resolve("current"),
-                                "127.0.0.2")) {
+        if (cold) {
             for (Cell cell : cells) {
-                table.row(compare(cell, List.of(baseline, current)));
+                table.row(compare(cell, build -> measureCold(build, cell, folder)));
+            }
+        } else {
+            try (SystemUnderLoad baseline = start(Build.BASELINE, folder.resolve("baseline"));
+                    SystemUnderLoad current = start(Build.CURRENT, folder.resolve("current"))) {
+                for (Cell cell : cells) {
+                    settle(cell, List.of(baseline, current));
+                    table.row(
+                            compare(
+                                    cell,
+                                    build ->
+                                            rate(
+                                                    build == Build.BASELINE ? baseline : current,
+                                                    cell)));
+                }
             }
         }
         System.out.printf(
@@ -116,22 +125,45 @@ public final class BaselineCommand implements Callable<Integer> {
         return 0;
     }
 
-    private SystemUnderLoad start(
-            Distribution build, List<Path> clients, List<String> yaml, Path folder, String host)
-            throws IOException {
-        System.out.println("starting and warming up " + build.jar());
+    private enum Build {
+        BASELINE,
+        CURRENT
+    }
+
+    /** Measures the cycles per second of one build. */
+    private interface Run {
+        double rate(Build build) throws IOException;
+    }
+
+    private double measureCold(Build build, Cell cell, Path folder) throws IOException {
+        Path own = Files.createTempDirectory(Files.createDirectories(folder), build + "-");
+        try (SystemUnderLoad started = start(build, own)) {
+            return rate(started, cell);
+        }
+    }
+
+    private static double rate(SystemUnderLoad system, Cell cell) throws IOException {
+        return system.measure(PeerSystem.RAFT_LOCK, cell).cyclesPerSecond();
+    }
+
+    private SystemUnderLoad start(Build build, Path folder) throws IOException {
+        boolean isBaseline = build == Build.BASELINE;
+        Distribution nodes =
+                isBaseline && nodeJar != null ? new Distribution(nodeJar) : Distribution.find();
+        Site site = new Site.Loopback(isBaseline ? "127.0.0.1" : "127.0.0.2");
+        System.out.println((cold ? "starting " : "starting and warming up ") + nodes.jar());
         PeerSystem system = PeerSystem.RAFT_LOCK;
         return SystemUnderLoad.start(
                 system,
-                Servers.startBuild(build, yaml, folder, new Site.Loopback(host)),
-                clients,
+                Servers.startBuild(nodes, isBaseline ? baselineYaml : List.of(), folder, site),
+                isBaseline ? clientJars : List.of(),
                 new Comparison.Settings(
                         List.of(system),
                         cells,
                         turns.repeats(),
                         Map.of(),
-                        turns.heat(),
-                        WARM_UP,
+                        cold ? Duration.ZERO : turns.heat(),
+                        cold ? Duration.ZERO : WARM_UP,
                         turns.measure(),
                         CLIENTS));
     }
@@ -150,17 +182,16 @@ public final class BaselineCommand implements Callable<Integer> {
     }
 
     /** Each build is first in every other pair. */
-    private List<String> compare(Cell cell, List<SystemUnderLoad> builds) throws IOException {
-        settle(cell, builds);
+    private List<String> compare(Cell cell, Run run) throws IOException {
         Series baseline = new Series();
         Series current = new Series();
         for (int pair = 0; pair < turns.repeats(); pair++) {
-            for (int build : List.of(pair % 2, 1 - pair % 2)) {
-                (build == 0 ? baseline : current)
-                        .add(
-                                builds.get(build)
-                                        .measure(PeerSystem.RAFT_LOCK, cell)
-                                        .cyclesPerSecond());
+            if (pair % 2 == 0) {
+                baseline.add(run.rate(Build.BASELINE));
+                current.add(run.rate(Build.CURRENT));
+            } else {
+                current.add(run.rate(Build.CURRENT));
+                baseline.add(run.rate(Build.BASELINE));
             }
             System.out.printf(
                     "  %s, %d of %d pairs: %s%n",

@@ -98,7 +98,7 @@ public final class Worker implements Callable<Integer> {
         for (int i = 1; i <= clientCount; i++) {
             clients.add(system.connect(endpoints, i));
         }
-        List<Cell> parts = WarmUp.of(system);
+        List<Cell> parts = heat.isZero() ? List.of() : WarmUp.of(system);
         for (Cell part : parts) {
             new LoadRun(part, System.err)
                     .run(

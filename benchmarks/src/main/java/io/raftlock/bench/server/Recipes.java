@@ -7,6 +7,8 @@ import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Programs;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +32,13 @@ public final class Recipes {
 
     /** As {@code scripts/raft-lock} starts a node. */
     private static final List<String> NODE_OPTIONS =
-            List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:MetaspaceSize=128m");
+            List.of(
+                    "-XX:+UseSerialGC",
+                    "-XX:-UsePerfData",
+                    "-XX:MetaspaceSize=128m",
+                    "-XX:Tier3InvocationThreshold=30",
+                    "-XX:Tier0InvokeNotifyFreqLog=5",
+                    "-XX:InlineSmallCode=1000");
 
     static final int SERVERS = 3;
 
@@ -162,8 +170,18 @@ public final class Recipes {
 
     private static Launch node(Distribution build, int number, List<String> options) {
         List<String> flags = new ArrayList<>(options);
-        flags.addAll(NODE_OPTIONS);
+        flags.addAll(launcherOptions(build));
         return node(number, build.server(flags, Path.of("@config@")));
+    }
+
+    /** Leaves out the options that the launcher of an older commit does not set. */
+    private static List<String> launcherOptions(Distribution build) {
+        Path launcher = build.jar().resolveSibling("../../scripts/raft-lock");
+        try {
+            return NODE_OPTIONS.stream().filter(Files.readString(launcher)::contains).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the JVM options in " + launcher, e);
+        }
     }
 
     private static Launch node(int number, List<String> command) {

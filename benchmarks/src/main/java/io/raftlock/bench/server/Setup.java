@@ -75,12 +75,15 @@ public record Setup(
                             each.client,
                             text(each.clientSettings)));
         }
-        return "### Setup\n\n%d processors, %s %s, Java %s.\n\n%s\n"
+        // Set by scripts/cloud-profile.
+        String delays = System.getenv("BENCH_DELAYS");
+        return "### Setup\n\n%d processors, %s %s, Java %s.%s\n\n%s\n"
                 .formatted(
                         Runtime.getRuntime().availableProcessors(),
                         System.getProperty("os.name"),
                         System.getProperty("os.version"),
                         System.getProperty("java.version"),
+                        delays == null ? "" : " Added delays: " + delays + ".",
                         table.text());
     }
 
